@@ -59,6 +59,21 @@ export function incidentRules(rule: Rule): void {
     assert.deepEqual([await store.incidents.firing(["a"]), await store.incidents.firing([])], [[all[0]], []]);
   });
 
+  rule("the earlier starts of an alert are found while their incident goes on", async (store) => {
+    const all = ["a@1", "a@2", "b@1"].map((key) => ({
+      ...checked,
+      key,
+      incident: `inc-${key.at(-1)}`,
+      isFiring: false,
+    }));
+    await store.transact(async ({ incidents }) => {
+      await incidents.put(sampleIncident("inc-1", { state: "mitigated" }));
+      await incidents.put(sampleIncident("inc-2", { state: "resolved" }));
+      await incidents.putAlerts(all);
+    });
+    assert.deepEqual([await store.incidents.inOngoing(["a"]), await store.incidents.inOngoing([])], [[all[0]], []]);
+  });
+
   rule("an incident's alerts are known by key however many they are, end, and move", async (store) => {
     const all = Array.from({ length: 1_201 }, (_, n) => ({
       ...checked,

@@ -1,8 +1,8 @@
 // Tests what alerts are about, with the labels that common rules and collectors give them.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { firedAlert } from "../../src/core/records/alert.ts";
-import { alertSubject } from "../../src/core/records/alert-subject.ts";
+import { firedAlert } from "../../src/core/alerts/fired-alert.ts";
+import { alertSubject } from "../../src/core/alerts/subject.ts";
 
 /** `a=1 b=2`; a later label replaces an earlier one, as with `honorLabels`. */
 const labelsOf = (text: string) =>

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { hashRecord } from "../../src/audit/chain.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
-import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
+import { fakeAlertmanager } from "../../src/integrations/alertmanager/fake.ts";
 import { openStore } from "../../src/store/open.ts";
 import { summaryOf } from "../support/alert-story.ts";
 import { sendCommand } from "../support/chat.ts";
@@ -101,6 +101,14 @@ test("alerts of an ordinary monitoring set-up", async (t) => {
     }
     await waitForPost(testEnv, "#inc-4-checkout", /Alert KubeJobFailed for Job checkout-29001234/);
     await sendCommand(testEnv, ana, "incident resolve inc-4");
+    for (const [name, one, says] of [
+      ["nodeslow-node-node-2", nodeAlert("node-2", "NodeSlow"), /names a pod on it.*Diagnose the node/],
+      ["kubecpuovercommit", alert("KubeCPUOvercommit", {}), /Diagnose the cluster/],
+    ] as const) {
+      const { room } = await opens(name, one);
+      await waitForPost(testEnv, room, says);
+      assert.doesNotMatch(slack.messages(room).map(lineOf).join(), /Roll back|Release 42/);
+    }
     await opens(
       "probefailed-https-login-acme-example",
       alert("ProbeFailed", { instance: "https://login.acme.example" }),
@@ -233,7 +241,14 @@ test("alerts of an ordinary monitoring set-up", async (t) => {
 });
 
 test("alerts in Alertmanager's list", async (t) => {
-  const api = await serveFake(t, await alertmanager.fakeSystem(), "nothing");
+  const listed = [
+    { alertname: "HighErrorRate", severity: "critical", namespace: "shop", service: "checkout" },
+    { alertname: "QueueGrows", namespace: "shop", app: "cart" },
+    { alertname: "KubeHpaMaxedOut", ...exporter, exported_namespace: "shop", horizontalpodautoscaler: "payments" },
+    { alertname: "Restarts", namespace_name: "shop", top_level_controller_name: "recommendations" },
+    { alertname: "InfoInhibitor", severity: "none", namespace: "shop" },
+  ].map((labels) => ({ labels, summary: "it is bad", minutes: 1, inhibitedBy: [] }));
+  const api = await serveFake(t, fakeAlertmanager(listed), "nothing");
   const caFile = writeTemporaryFile(t, "ca.pem", api.ca);
   const rule = { name: "systems", when: { system: "alertmanager", actions: "read" }, allow: true };
   const testEnv = await startIncidentTestEnv(t, {
@@ -250,5 +265,19 @@ test("alerts in Alertmanager's list", async (t) => {
     await says("incident severity inc-1 P0");
     await until(testEnv, () => slack.directMessages(ben).some((one) => /P0 checkout/.test(lineOf(one))));
     assert.equal(slack.directMessages(ben).length, 1);
+  });
+
+  await t.test("an alert is not the likely cause of its own incident", async () => {
+    await testEnv.fire([alertOn("cart")]);
+    await waitForPost(testEnv, "#inc-2-cart", /cart may be failing.*Alert QueueGrows fires/);
+    assert.doesNotMatch(await summaryOf(testEnv, "inc-2"), /Likely cause/);
+  });
+
+  await t.test("a diagnosis has the alerts of its target only, by whichever labels they name it", async () => {
+    assert.match(await says("diagnose payments"), /KubeHpaMaxedOut fires for HPA payments/);
+    const silence = /silence alertname=[^"]*/.exec(JSON.stringify(slack.ephemerals(ana).at(-1)))?.[0] ?? "";
+    assert.match(silence, /KubeHpaMaxedOut exported_namespace=shop horizontalpodautoscaler=payments --/);
+    assert.match(await says("diagnose recommendations"), /Alert Restarts fires/);
+    assert.match(await says("diagnose search"), /looks well/);
   });
 });

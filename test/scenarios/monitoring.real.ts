@@ -158,6 +158,7 @@ test("kube-state-metrics, Prometheus and Alertmanager for two clusters", async (
     await waitForPost(place, totals, /Alert KubeJobFailed for Job totals-29001234/);
     await waitForPost(place, totals, /Likely cause.*staging:alerted-batch\/totals/);
     await waitForPost(place, await roomOf(/kubenodenotready/), /node node-alerted/);
+    await waitForPost(place, await roomOf(/kubenodenotready/), /Likely cause.*not ready/);
     assert.doesNotMatch(rooms().join(), /watchdog|kube-state-metrics/);
   });
 });

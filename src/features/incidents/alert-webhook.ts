@@ -2,6 +2,7 @@
 // Alertmanager retries a delivery after a 5xx, and gives it up after a 4xx.
 
 import { createHash, timingSafeEqual } from "node:crypto";
+import { firedAlert } from "../../core/alerts/fired-alert.ts";
 import { mapInSlices } from "../../core/async/event-loop.ts";
 import type { ClusterScope } from "../../core/config/cluster-scope.ts";
 import type { Route } from "../../core/http/route.ts";
@@ -12,7 +13,6 @@ import { at, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { jsonLimits } from "../../core/json/read-json.ts";
 import { readLargeJson } from "../../core/json/read-large-json.ts";
 import type { SentAlert } from "../../core/records/alert.ts";
-import { firedAlert } from "../../core/records/alert.ts";
 
 export interface AlertWebhook {
   /** null: the webhook is off. */

@@ -1,5 +1,7 @@
 // Posts the first evidence in an incident's channel: the diagnosis, and the alert with its plot and links.
 
+import { alertTitle } from "../../core/alerts/fired-alert.ts";
+import { formatAlertObject } from "../../core/alerts/subject.ts";
 import { formatUnknownCluster } from "../../core/config/cluster-scope.ts";
 import { code, type Message } from "../../core/messages/message.ts";
 import { buttonRow, notice } from "../../core/messages/notice.ts";
@@ -7,8 +9,7 @@ import type { Picture } from "../../core/messages/picture.ts";
 import type { Bookmark } from "../../core/ports/incident-channels.ts";
 import type { Systems } from "../../core/ports/systems.ts";
 import { noSystems } from "../../core/ports/systems.ts";
-import { alertTitle, type FiredAlert } from "../../core/records/alert.ts";
-import { formatAlertObject } from "../../core/records/alert-subject.ts";
+import type { FiredAlert } from "../../core/records/alert.ts";
 import type { Incident, Service } from "../../core/records/incident.ts";
 import { channelOf, serviceText } from "../../core/records/incident.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -25,7 +26,7 @@ import { signalsAbout } from "../../kubernetes/live/signals.ts";
 import { reportChannelProblem } from "./channel.ts";
 import type { RatedAlert } from "./model/alerts.ts";
 import { alertMessage, linksOf, plottedOf, queryToPlot, withWorst, worstOf } from "./model/alerts.ts";
-import { diagnosedTargets, incidentObject } from "./model/diagnosed-targets.ts";
+import { diagnosedTargets, incidentObject, isOtherCause } from "./model/diagnosed-targets.ts";
 import { commandButton, refusalNotice } from "./model/message-parts.ts";
 import type { IncidentStep } from "./model/step.ts";
 import { evidenceKey } from "./model/tasks.ts";
@@ -50,6 +51,7 @@ export const postDiagnosis: TaskHandler = async (handling, incident) => {
     const question = `Which service is it? Name it, and commands here need no target: \`/ops incident service ${now.id} NAME\``;
     const which = targets === null ? [notice("info", sentence(question))] : [];
     if (read === null) return undiagnosed(now);
+    if (!isRefusal(read) && isOtherCause(now, read.gist?.cause ?? null)) return notTheNode(now, tried[0] ?? "");
     if (!isRefusal(read)) return diagnosed(now, read, { isOwn: targets !== null, more: which });
     const said = refusalNotice("There is no diagnosis.", read);
     const again = buttonRow([commandButton("Diagnose", `diagnose ${tried[0]}`)]);
@@ -79,12 +81,18 @@ async function firstDiagnosis(
 function undiagnosed(incident: Incident): IncidentStep {
   const { id, service, title } = incident;
   const object = incidentObject(incident);
-  const what = object === null ? (service?.name ?? service?.namespace ?? title) : formatAlertObject(object);
-  const text = `There is no diagnosis: the bot found no workload or node to check for ${what}.`;
+  const what = object === null ? (service?.name ?? `what ${title} is about`) : formatAlertObject(object);
+  const text = `There is no diagnosis: the bot can't find or can't check ${what}.`;
   const next = [" If you know the workload: ", code(`/ops incident service ${id} NAME`)];
   const around = service === null ? "" : serviceText({ ...service, name: null });
   const wider = commandButton(`Diagnose the ${service?.namespace ? "namespace" : "cluster"}`, `diagnose ${around}`);
   return { incident, happened: [{ kind: "evidence", text }], says: [notice("info", [text, ...next], [wider])] };
+}
+
+function notTheNode(incident: Incident, target: string): IncidentStep {
+  const text = "The diagnosis of the node first names a pod on it, which need not be the cause of this incident.";
+  const says = [notice("info", [text], [commandButton("Diagnose the node", `diagnose ${target}`)])];
+  return { incident, happened: [{ kind: "evidence", text }], says };
 }
 
 function withUnknownCluster(incident: Incident, { name, namespace, workload }: FiredAlert, why: string): IncidentStep {
@@ -101,7 +109,8 @@ function diagnosed(
 ): IncidentStep {
   const { cause: found = null, since = null, symptoms = [] } = answer.gist ?? {};
   // What is wrong somewhere in a whole namespace or cluster need not be this incident.
-  const cause = isOwn ? found : null;
+  // An alert that fires is no cause of itself.
+  const cause = isOwn && !/^Alert .+ fires/.test(found ?? "") ? found : null;
   return {
     incident: {
       ...withStart(incident, cause === null ? null : since),

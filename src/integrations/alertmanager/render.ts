@@ -1,5 +1,7 @@
 // Renders alerts as a short list, grouped by name. Silenced and inhibited alerts are only counted.
 
+import { alertTitle, firedAlert, reportsNoTrouble } from "../../core/alerts/fired-alert.ts";
+import { alertSubject, formatAlertObject } from "../../core/alerts/subject.ts";
 import {
   type ClusterScope,
   clusterOfLabels,
@@ -17,8 +19,7 @@ import {
   type Span,
   time,
 } from "../../core/messages/message.ts";
-import { alertTitle, type FiredAlert, firedAlert, reportsNoTrouble } from "../../core/records/alert.ts";
-import { alertSubject, formatAlertObject } from "../../core/records/alert-subject.ts";
+import type { FiredAlert } from "../../core/records/alert.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { counted } from "../../core/text/plural.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";

@@ -1,9 +1,10 @@
 // Turns alerts into diagnosis signals, each with the object that it is about.
 
+import { firedAlert, reportsNoTrouble } from "../../core/alerts/fired-alert.ts";
+import { alertSubject, formatAlertObject } from "../../core/alerts/subject.ts";
 import { type ClusterScope, defaultLabel } from "../../core/config/cluster-scope.ts";
 import type { Signal, SignalPlace, Signals } from "../../core/ports/signals.ts";
-import { type FiredAlert, firedAlert, reportsNoTrouble } from "../../core/records/alert.ts";
-import { alertSubject, formatAlertObject } from "../../core/records/alert-subject.ts";
+import type { FiredAlert } from "../../core/records/alert.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Alert, Alertmanager } from "./port.ts";
 

@@ -1,8 +1,8 @@
 // Lists Alertmanager's firing alerts with the same keys that its webhook gives them.
 
+import { firedAlert } from "../../core/alerts/fired-alert.ts";
 import { mapInSlices } from "../../core/async/event-loop.ts";
 import type { AlertSource } from "../../core/ports/signals.ts";
-import { firedAlert } from "../../core/records/alert.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Alertmanager } from "./port.ts";
 

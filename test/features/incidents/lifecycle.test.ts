@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { incidents } from "../../../src/config/sections/incidents.ts";
+import { firedAlert } from "../../../src/core/alerts/fired-alert.ts";
 import { readSetting } from "../../../src/core/config/settings.ts";
-import { firedAlert } from "../../../src/core/records/alert.ts";
 import { readDelivery } from "../../../src/features/incidents/alert-webhook.ts";
 import { withWorst, worstOf } from "../../../src/features/incidents/model/alerts.ts";
 import { escalationDue, reminderDue, responseDue } from "../../../src/features/incidents/model/due.ts";

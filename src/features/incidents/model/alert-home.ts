@@ -1,7 +1,7 @@
 // Decides which incident takes an alert. It is stricter than the match that people are offered, because nobody confirms it.
 
+import { formatAlertObject } from "../../../core/alerts/subject.ts";
 import type { FiredAlert } from "../../../core/records/alert.ts";
-import { formatAlertObject } from "../../../core/records/alert-subject.ts";
 import type { Incident } from "../../../core/records/incident.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { subjectOf } from "./alerts.ts";

@@ -1,9 +1,10 @@
 // Decides what an incident's channel is told about its alerts: a new one once, and one that flaps in a single message.
 
+import { formatAlert } from "../../../core/alerts/fired-alert.ts";
 import type { Message } from "../../../core/messages/message.ts";
 import { time } from "../../../core/messages/message.ts";
 import { notice } from "../../../core/messages/notice.ts";
-import { type FiredAlert, formatAlert } from "../../../core/records/alert.ts";
+import type { FiredAlert } from "../../../core/records/alert.ts";
 import type { Flapping, Incident } from "../../../core/records/incident.ts";
 import { isOngoing } from "../../../core/records/incident.ts";
 import { counted } from "../../../core/text/plural.ts";

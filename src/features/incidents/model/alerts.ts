@@ -1,12 +1,13 @@
 // Derives an incident's service, severity, timeline entries and alert message from its alerts.
 
+import { alertTitle, isHeartbeat } from "../../../core/alerts/fired-alert.ts";
+import { formatAlertObject } from "../../../core/alerts/subject.ts";
 import type { Attachment, Message, Text } from "../../../core/messages/message.ts";
 import { bold, code, message, time } from "../../../core/messages/message.ts";
 import { notice } from "../../../core/messages/notice.ts";
 import type { Picture } from "../../../core/messages/picture.ts";
 import type { Bookmark } from "../../../core/ports/incident-channels.ts";
-import { alertTitle, type FiredAlert, isHeartbeat } from "../../../core/records/alert.ts";
-import { formatAlertObject } from "../../../core/records/alert-subject.ts";
+import type { FiredAlert } from "../../../core/records/alert.ts";
 import type { Incident, IncidentsConfig, Severity, SeveritySource } from "../../../core/records/incident.ts";
 import { isOngoing, severities } from "../../../core/records/incident.ts";
 import type { Refusal } from "../../../core/refusal.ts";

@@ -1,20 +1,35 @@
 // Chooses what the bot diagnoses for an incident, so that no cause of another object is attached to it.
 
 import { isDeepStrictEqual } from "node:util";
-import { type AlertObject, isClusterObject } from "../../../core/records/alert-subject.ts";
+import { isClusterObject } from "../../../core/alerts/subject.ts";
+import type { AlertObject } from "../../../core/records/alert.ts";
 import { type Incident, serviceText } from "../../../core/records/incident.ts";
 import { subjectOf } from "./alerts.ts";
+import { namesIn } from "./open.ts";
 
-/** The object of its alert, unless somebody has named another service since. */
-export function incidentObject({ alert, service }: Incident): AlertObject | null {
-  return alert?.object && isDeepStrictEqual(subjectOf(alert).service, service) ? alert.object : null;
+/** False once somebody has named another service. */
+const isOfOwnAlert = ({ alert, service }: Incident): boolean =>
+  alert !== null && isDeepStrictEqual(subjectOf(alert).service, service);
+
+export function incidentObject(incident: Incident): AlertObject | null {
+  return isOfOwnAlert(incident) ? (incident.alert?.object ?? null) : null;
+}
+
+/** The diagnosis of a node also has the faults of the pods on it. A fault of the node names the node. */
+export function isOtherCause(incident: Incident, cause: string | null): boolean {
+  const object = incidentObject(incident);
+  return (
+    cause !== null && object?.kind === "Node" && !namesIn(cause).some((word) => word.split(":")[0] === object.name)
+  );
 }
 
 /** Targets of `diagnose`, to try in this order. null: the incident is about a whole namespace or cluster. */
 export function diagnosedTargets(incident: Incident): readonly string[] | null {
   const { service } = incident;
   const object = incidentObject(incident);
-  if (service === null || (service.name === null && object === null)) return null;
+  if (service === null) return null;
+  // An alert that names nothing at all is about one part of the cluster, and the bot can't tell which.
+  if (service.name === null && object === null) return isOfOwnAlert(incident) && service.namespace === null ? [] : null;
   const named = service.name === null ? [] : [serviceText(service)];
   if (object === null || !isClusterObject(object)) return named;
   const ofKind = (kind: string, name: string | null) =>

@@ -1,15 +1,10 @@
 // Says what an alert is about. Prometheus adds the labels of the exporter that it scraped, and those are not the subject.
 // Sources: the rules of kube-prometheus, the metrics of kube-state-metrics, and the labels of GKE, Grafana and OpenTelemetry.
+import type { AlertObject } from "../records/alert.ts";
 import { redact } from "../secrets/secrets.ts";
 import { oneLine } from "../text/one-line.ts";
 
 type Labels = Readonly<Record<string, string>>;
-
-export interface AlertObject {
-  /** A kind of Kubernetes, or one of `otherKinds`. */
-  readonly kind: string;
-  readonly name: string;
-}
 
 export interface AlertSubject {
   /** null: the namespace as a whole, or the cluster. */
