@@ -148,6 +148,8 @@ test("kube-state-metrics, Prometheus and Alertmanager for two clusters", async (
   });
 
   await t.test("each object gets its incident and its own cause, and the Watchdog gets none", async () => {
+    // A node's condition counts as a cause once it has lasted half a minute.
+    await saysSoon(`diagnose production:node/${node}`, /is failing/);
     await monitoring.sendAlertsTo(`http://127.0.0.1:${port}/alertmanager`, webhookToken);
     const rooms = () =>
       place.slack.calls().flatMap(({ method, args }) => (method === "conversations.create" ? [`#${args.name}`] : []));
@@ -158,7 +160,7 @@ test("kube-state-metrics, Prometheus and Alertmanager for two clusters", async (
     await waitForPost(place, totals, /Alert KubeJobFailed for Job totals-29001234/);
     await waitForPost(place, totals, /Likely cause.*staging:alerted-batch\/totals/);
     await waitForPost(place, await roomOf(/kubenodenotready/), /node node-alerted/);
-    await waitForPost(place, await roomOf(/kubenodenotready/), /Likely cause.*not ready/);
+    await waitForPost(place, await roomOf(/kubenodenotready/), /Likely cause.*node-alerted.*Alerts:/);
     assert.doesNotMatch(rooms().join(), /watchdog|kube-state-metrics/);
   });
 });
