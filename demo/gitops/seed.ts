@@ -3,6 +3,9 @@ import type { JsonObject } from "../cluster/json.ts";
 
 const [argo, flux, rbac] = ["argoproj.io", "kustomize.toolkit.fluxcd.io", "rbac.authorization.k8s.io"];
 
+const fluxSource = "source.toolkit.fluxcd.io";
+
+export const fluxRepositoryUrl = "https://git.acme.example/deploy.git";
 export const appsNamespace = "argocd";
 const destination = "marketing";
 
@@ -30,7 +33,7 @@ export const repository = {
 };
 
 export function definition(group: string, version: string, kind: string): JsonObject {
-  const names = { kind, singular: kind.toLowerCase(), plural: `${kind.toLowerCase()}s` };
+  const names = { kind, singular: kind.toLowerCase(), plural: `${kind.toLowerCase().replace(/y$/, "ie")}s` };
   const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
   const subresources = kind.startsWith("App") ? {} : { status: {} };
   return {
@@ -50,6 +53,7 @@ export const definitions = [
   definition(argo, "v1alpha1", "Application"),
   definition(argo, "v1alpha1", "AppProject"),
   definition(flux, "v1", "Kustomization"),
+  definition(fluxSource, "v1", "GitRepository"),
 ];
 
 const named = (apiVersion: string, kind: string, name: string) => ({
@@ -86,6 +90,10 @@ export const sampleApps: readonly JsonObject[] = [
       sourceRef: { kind: "GitRepository", name: "deploy" },
     },
   },
+  {
+    ...named(`${fluxSource}/v1`, "GitRepository", "deploy"),
+    spec: { interval: "10m", url: fluxRepositoryUrl, ref: { branch: "main" } },
+  },
 ];
 
 /** The group may do that with all apps, and view their two namespaces. */
@@ -101,7 +109,10 @@ export function appRights(group: string, verbs: string[]): readonly JsonObject[]
       apiVersion,
       kind: "ClusterRole",
       metadata: { name },
-      rules: [{ apiGroups: [argo, flux], resources: ["applications", "appprojects", "kustomizations"], verbs }],
+      rules: [
+        { apiGroups: [argo, flux], resources: ["applications", "appprojects", "kustomizations"], verbs },
+        { apiGroups: [fluxSource], resources: ["gitrepositories"], verbs },
+      ],
     },
     { ...bound(name), kind: "ClusterRoleBinding", metadata: { name } },
     ...[appsNamespace, destination].map((namespace) => ({

@@ -24,12 +24,24 @@ export function objectContent(change: PreviewedChange, under: DigestContext): Js
       guard: call.guard,
       body: bodyWithHashedSecrets(change, under.key),
     },
-    fields: fieldDifferences(change.before, change.after).map((field) => ({
-      path: field.path,
-      before: field.before ?? null,
-      after: field.after ?? null,
-    })),
+    fields: approvedFields(change),
+    ...(change.awaits === undefined ? {} : { awaits: change.awaits }),
   };
+}
+
+/** Each field that changes, with its value before and after. */
+export function approvedFields({ before, after, overwrites }: PreviewedChange): readonly JsonObject[] {
+  const from = overwrites === undefined ? before : withEmptyAnnotation(before, overwrites);
+  return fieldDifferences(from, after).map((field) => ({
+    path: field.path,
+    before: field.before ?? null,
+    after: field.after ?? null,
+  }));
+}
+
+function withEmptyAnnotation(object: JsonObject | null, key: string): JsonObject {
+  const metadata = mapAt(object, "metadata");
+  return { ...object, metadata: { ...metadata, annotations: { ...mapAt(metadata, "annotations"), [key]: "" } } };
 }
 
 export function identityOf(object: ObjectRef, identities: Identities): JsonObject {

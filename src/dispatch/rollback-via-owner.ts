@@ -21,9 +21,10 @@ import { provenOwner } from "../kubernetes/live/owners.ts";
 import { decideNow } from "./decide/decide-now.ts";
 import { typedIn, withIncidents } from "./decide/with-incidents.ts";
 import type { ExecutionDeps } from "./handling.ts";
+import { planWithOptionalFetch } from "./optional-fetch.ts";
 import { type Invoked, invoke } from "./parse/invoke.ts";
 import { parse } from "./parse/parse.ts";
-import { type PlanInput, preparePlan } from "./plan/prepare.ts";
+import type { PlanInput } from "./plan/prepare.ts";
 import { aboutPlan, questionAbout, whereOf } from "./plan/question.ts";
 
 const verb = "rollback";
@@ -64,8 +65,8 @@ export async function planTyped(planner: Planner, invoked: Invoked, occasion: Oc
   return isOwned ? ofOwned({ planner, invoked, occasion, ref }, plan) : { invoked, plan };
 }
 
-const planOf = ({ deps, portsFor }: Planner, { action, args }: Invoked, occasion: Occasion) =>
-  preparePlan(deps, portsFor(occasion.commandContext.person, action), { action, args, ...occasion });
+const planOf = ({ deps, portsFor }: Planner, invoked: Invoked, occasion: Occasion) =>
+  planWithOptionalFetch(deps, portsFor(occasion.commandContext.person, invoked.action), { invoked, ...occasion });
 
 interface Rollback {
   readonly planner: Planner;

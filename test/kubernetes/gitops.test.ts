@@ -20,7 +20,8 @@ import {
   helmRollbackRoute,
   rolloutRollbackRoute,
 } from "../../src/kubernetes/gitops/rollback-route.ts";
-import { argoSync, fluxSync } from "../../src/kubernetes/judges/gitops.ts";
+import { fluxSync } from "../../src/kubernetes/judges/flux.ts";
+import { argoSync } from "../../src/kubernetes/judges/gitops.ts";
 import { lastAppliedAnnotation } from "../../src/kubernetes/normalise.ts";
 
 const ref = {

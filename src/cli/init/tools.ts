@@ -34,7 +34,7 @@ const inCluster: readonly (Tool & { readonly isIn: (survey: Survey) => boolean }
   {
     name: "flux",
     title: "Flux",
-    hint: "sync, suspend; may change Kustomizations and HelmReleases",
+    hint: "sync, suspend; may change Kustomizations, HelmReleases and their sources",
     verbs: gitOpsVerbs,
     isIn: ({ apiGroups }) => apiGroups.some((group) => /^(kustomize|helm)\.toolkit\.fluxcd\.io$/.test(group)),
   },

@@ -1,27 +1,17 @@
 // `sync`: asks Argo CD or Flux to deploy now, and watches that sync until it ends.
 
-import { draft } from "../../changes/drafts/change.ts";
 import { appKinds } from "../../core/kube/gitops-app.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import { isRefusal, refuse } from "../../core/refusal.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { flag, flagOf, withKeyword } from "../../core/verbs/params.ts";
-import { appTitle, isArgo, isSuspended } from "../../kubernetes/gitops/app.ts";
-import { fluxSync } from "../../kubernetes/judges/gitops.ts";
+import { flag, flagOf, onOff, withKeyword } from "../../core/verbs/params.ts";
+import { isArgo } from "../../kubernetes/gitops/app.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
-import {
-  appAccessRules,
-  appParam,
-  appPatch,
-  asApply,
-  boundToSource,
-  deploysNote,
-  formatApp,
-  readApp,
-  readLength,
-} from "./apps/app-change.ts";
+import { appAccessRules, appParam, readApp, readLength } from "./apps/app-change.ts";
 import { checkSyncedSince, withBadRevision } from "./apps/argo-revisions.ts";
 import { argoDraft } from "./apps/argo-sync.ts";
+import { sourceAccessRules } from "./apps/flux-fetch.ts";
+import { fluxDraft, readFetch } from "./apps/flux-sync.ts";
 import { readWindows } from "./apps/windows.ts";
 
 export const sync = defineChange({
@@ -33,6 +23,7 @@ export const sync = defineChange({
   schema: 1,
   access: [
     ...appAccessRules("get", "list", "watch", "patch"),
+    ...sourceAccessRules,
     { group: appKinds.argo.group, resource: "appprojects", verbs: ["get"] },
   ],
   summary: "Sync an Argo CD or Flux app now",
@@ -44,45 +35,27 @@ export const sync = defineChange({
       "for",
       flagOf({ usage: "DURATION", summary: "Argo CD: also suspend the automatic sync for so long" }, readLength),
     ),
+    noFetch: onOff("Flux: apply the revision that it has last fetched"),
   },
   needs: ["clusters", "clock", "pastChanges"],
-  async observe({ clusters, clock, pastChanges }, { target }) {
+  async observe({ clusters, clock, pastChanges }, { target, noFetch }, commandContext) {
     const [app, cluster] = [await readApp(clusters, target), clusterOf(clusters, target.cluster)];
     if (isRefusal(app)) return app;
     if (isRefusal(cluster)) return cluster;
     // Use the current time, because the plan is made again right before the write.
     const when = { now: clock.now(), how: "readToWrite" } as const;
     const windows = isArgo(app.object) ? await readWindows(cluster, app, when) : null;
-    return { app: { ...app, past: await pastChanges.of(fullName(app.ref)) }, windows };
+    const fetch = await readFetch(cluster, app, { ...commandContext, noFetch });
+    if (isRefusal(fetch)) return fetch;
+    return { app: { ...app, past: await pastChanges.of(fullName(app.ref)) }, windows, fetch };
   },
-  decide: ({ app, windows }, args, commandContext) => {
+  decide: ({ app, windows, fetch }, args, commandContext) => {
     if (windows !== null)
       return (
         checkSyncedSince(app, args.to, commandContext) ??
         withBadRevision(argoDraft({ ...app, windows }, args, commandContext), app, args.to)
       );
-    const name = fullName(app.ref);
-    if (args.to !== undefined || args.for !== undefined)
-      return refuse(
-        "bad-argument",
-        `${appTitle(app.object)} always follows its source, so it takes no revision or duration.`,
-        `Revert the commit there, then type \`/ops sync ${name}\``,
-      );
-    if (isSuspended(app.object) && commandContext.isAhead !== true)
-      return refuse(
-        "paused",
-        `${appTitle(app.object)} is suspended, so it would not sync.`,
-        `Type \`/ops unsuspend ${name}\``,
-      );
-    const token = new Date(commandContext.requestedAt).toISOString();
-    const change = appPatch(app, { metadata: { annotations: { "reconcile.fluxcd.io/requestedAt": token } } });
-    return draft({
-      title: `Sync ${formatApp(app)}`,
-      changes: [boundToSource(change, app, "sync")],
-      goals: [{ kind: "status", object: app.ref, judge: fluxSync.name, expected: { token } }],
-      undo: { kind: "none", because: "revert the commit in the source." },
-      notes: [deploysNote(app), "Flux applies the revision that it has last fetched."],
-      alsoDecidedAs: asApply(app),
-    });
+    const hasRevisionOrEnd = args.to !== undefined || args.for !== undefined;
+    return fluxDraft(app, fetch, { ...commandContext, hasRevisionOrEnd });
   },
 });

@@ -1,4 +1,5 @@
 // Defines a planned change of one Kubernetes object, before and after its dry run.
+import type { JsonObject } from "../json/json.ts";
 import type { Deployed } from "../kube/gitops-app.ts";
 import type { Call, KubeObject, ObjectRef } from "../kube/kube.ts";
 
@@ -18,6 +19,10 @@ export interface ObjectChange {
   readonly deploys?: readonly Deployed[];
   /** Fields that the call uses without writing them. The approval holds only while they stay the same. */
   readonly bound?: Bound;
+  /** An annotation that others write too. The approval holds whatever value the call replaces there. */
+  readonly overwrites?: string;
+  /** The plan's next change is sent only after this judge, one of src/kubernetes/judges/, has seen this one succeed. */
+  readonly awaits?: { readonly judge: string; readonly expected: JsonObject };
   /** The live object, without status, managedFields and version fields; null before a creation. */
   readonly before: KubeObject | null;
 }

@@ -29,6 +29,8 @@ export interface CommandContext {
   readonly approved?: readonly Change[];
   /** With `approved`, for an extension: the total length that was approved. */
   readonly approvedLengthMs?: number | undefined;
+  /** Why a Flux sync must not fetch its source. */
+  readonly withoutFetch?: string;
   /** The plan only previews a later step, so the current state may not hold by then. */
   readonly isAhead?: true;
   /** The channel's incident, even after it has ended. Absent in a channel that the incident has left. */

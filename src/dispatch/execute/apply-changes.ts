@@ -14,6 +14,7 @@ import { formatRequestAgainHint } from "../parse/command-text.ts";
 import { transition } from "../request/transition.ts";
 import { applyEffectChange } from "./apply-effect.ts";
 import { applyReleaseChange } from "./apply-release.ts";
+import { awaitChangeBefore } from "./await-change.ts";
 import { leaseMs, type MaySend, planAgain, writeDeadlineMs } from "./context.ts";
 import { finishChange } from "./finish-change.ts";
 import { checkMayWrite } from "./may-write.ts";
@@ -41,6 +42,9 @@ export async function applyChanges(
     if (known?.state === "changed" || known?.state === "refused")
       return { kind: "stopped", outcome: "failed", says: known.says };
     if (mustLeave()) return { kind: "left" };
+    const awaited = known === undefined ? await awaitChangeBefore(acting, current, { index, holder, mustLeave }) : null;
+    if (awaited?.kind === "stopped") return { ...awaited, says: `${formatWrittenCount(current)} ${awaited.says}` };
+    if (awaited !== null) return awaited;
     const refusal = known === undefined ? await maySend(current) : null;
     if (refusal !== null) return { kind: "stopped", outcome: "failed", says: formatStopped(current, refusal) };
     const unready = await beforeChange(acting, current, { index, holder, isResumed: known !== undefined });

@@ -1,6 +1,7 @@
 // Sends one approved Kubernetes write, guarded by the live object, and compares the result with the approved one.
 
 import { boundContent } from "../../changes/bound-fields.ts";
+import { approvedFields } from "../../changes/object-content.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import { mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, isEviction, type KubeObject, pathOf, requestAnnotation } from "../../core/kube/kube.ts";
@@ -177,11 +178,6 @@ export function sameChange(a: PreviewedChange, b: PreviewedChange): boolean {
 }
 
 function meaningDigest(change: PreviewedChange): string {
-  const fields = fieldDifferences(change.before, change.after).map((one) => ({
-    path: one.path,
-    before: one.before ?? null,
-    after: one.after ?? null,
-  }));
   const { method, path, query, contentType, body, guard } = change.call;
   return digestOf({
     uid: change.object.uid,
@@ -192,7 +188,7 @@ function meaningDigest(change: PreviewedChange): string {
     contentType,
     body,
     guard,
-    fields,
+    fields: approvedFields(change),
     status: mapAt(change.before, "status"),
     ...boundContent(change),
   });

@@ -34,6 +34,7 @@ interface DryRunContext {
   /** As the account. */
   readonly commandContext: CommandContext;
   readonly requester: Person;
+  readonly runbook: string | undefined;
   /** Of the steps before, in their order. */
   readonly earlier: Seen[];
   /** What these change, by full name, with the risks that they found there. */
@@ -54,13 +55,14 @@ type Outline = Pick<
 
 export async function dryRunSteps(
   planner: Planner,
-  { steps, account }: { readonly steps: readonly Step[]; readonly account: string },
+  { steps, account, runbook }: { readonly steps: readonly Step[]; readonly account: string; readonly runbook?: string },
   commandContext: CommandContext,
 ): Promise<{ readonly steps: readonly ApprovedStep[]; readonly risks: readonly RiskFact[] } | Refusal> {
   const person = asAccount(planner.deps, commandContext.person, account);
   if (isRefusal(person)) return person;
   const context: DryRunContext = {
     planner,
+    runbook,
     requester: commandContext.person,
     commandContext: contextAhead({ ...commandContext, person }),
     earlier: [],
@@ -99,7 +101,7 @@ function unchanging(step: Step, today: string, asks: StepQuestion | null): Seen 
 }
 
 async function dryRunCommand(context: DryRunContext, declared: Step, command: Command): Promise<Seen | Refusal> {
-  const { planner, commandContext } = context;
+  const { planner, commandContext, runbook } = context;
   const filled = fill(command, builtInRunValues(commandContext.requestId ?? "run", commandContext.requestedAt));
   // Nothing is approved yet, so the account may only resolve targets that the requester sees too.
   const seen = await invokeStep(planner, filled, { ...commandContext, person: context.requester });
@@ -110,7 +112,7 @@ async function dryRunCommand(context: DryRunContext, declared: Step, command: Co
   const { invoked } = found;
   const step: Step = { ...declared, work: { kind: "command", command: withExactTargets(command, invoked) } };
   if (invoked.action.kind === "read") return dryRunRead(context, step, found);
-  const planned = await planStep(planner.deps, found, { commandContext, digestKey: "rehearsal" });
+  const planned = await planStep(planner.deps, found, { commandContext, digestKey: "rehearsal", runbook });
   const plan = isRefusal(planned)
     ? ((await inNewNamespace(context, found)) ?? planned)
     : withUnknownSize(planned, context.touched);

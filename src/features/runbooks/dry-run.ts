@@ -30,7 +30,7 @@ export async function dryRunRunbook(
 ): Promise<RunbookDryRun | Refusal> {
   const { name, version, digest, account, objectives } = runbook;
   const steps = stepsOf({ runbook, values, verbs: planner.deps.verbs });
-  const seen = isRefusal(steps) ? steps : await dryRunSteps(planner, { steps, account }, commandContext);
+  const seen = isRefusal(steps) ? steps : await dryRunSteps(planner, { steps, account, runbook: name }, commandContext);
   if (isRefusal(seen)) return seen;
   const named = { title: fill(runbook.title, values), runbook: { name, version, digest } };
   return {

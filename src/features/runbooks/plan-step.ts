@@ -15,12 +15,12 @@ import { withPolicyCause } from "../../dispatch/decide/missing-setup.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { ExecutionDeps } from "../../dispatch/handling.ts";
 import { verbOf } from "../../dispatch/hooks.ts";
+import { planWithOptionalFetch } from "../../dispatch/optional-fetch.ts";
 import type { Invoked } from "../../dispatch/parse/invoke.ts";
 import { invoke } from "../../dispatch/parse/invoke.ts";
 import { isBuiltInKind } from "../../dispatch/parse/kind-names.ts";
 import { readTarget } from "../../dispatch/parse/target.ts";
 import type { PlanInput } from "../../dispatch/plan/prepare.ts";
-import { preparePlan } from "../../dispatch/plan/prepare.ts";
 
 export type Planner = Pick<ExecutionDeps, "deps" | "portsFor">;
 
@@ -67,10 +67,9 @@ function hasPlace(target: string): boolean {
 export async function planStep(
   deps: Deps,
   { invoked, ports }: StepInvoked,
-  { commandContext, digestKey }: Pick<PlanInput, "commandContext" | "digestKey">,
+  occasion: Pick<PlanInput, "commandContext" | "digestKey"> & { readonly runbook?: string | undefined },
 ): Promise<Plan | Refusal> {
-  const { action, args } = invoked;
-  const plan = await preparePlan(deps, ports, { action, args, commandContext, digestKey });
+  const plan = await planWithOptionalFetch(deps, ports, { ...occasion, invoked, isStep: true });
   if (isRefusal(plan)) return withPolicyCause(deps, invoked, plan);
   if (plan.followUp === null) return plan;
   return refuse("bad-argument", "Its manifest must be applied in two parts.", "Give each part a step of its own.");

@@ -135,7 +135,7 @@ async function plannedNow(at: StepContext, command: Command): Promise<Planned | 
   const found = await invokeStep(handling, command, commandContext);
   if (isRefusal(found)) return found;
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
-  const plan = await planStep(deps, found, { commandContext, digestKey });
+  const plan = await planStep(deps, found, { commandContext, digestKey, runbook: procedure.runbook?.name });
   if (isRefusal(plan)) return plan;
   const asked = { person, now, dryRun: false, reason, runbook: procedure.runbook?.name };
   // A schedule outlasts the incident in whose channel it was made.

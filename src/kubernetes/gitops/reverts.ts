@@ -9,6 +9,7 @@ import { fieldDifferences } from "../diff.ts";
 import { lastAppliedAnnotation, normalizeObject } from "../normalise.ts";
 import { onlyOwned, owns } from "../owned-fields.ts";
 import { appRow, healsItself, isArgo, syncsByItself } from "./app.ts";
+import { helmManager, isFromChart, writtenByController } from "./flux-release.ts";
 
 export const argoManager = "argocd-controller";
 
@@ -27,10 +28,13 @@ export interface Edit {
 export function contestedFields(app: JsonObject, { ref, live, after }: Edit): readonly string[] {
   if (optsOut(live) || (after !== null && optsOut(after))) return [];
   if (after === null) return [""];
-  const manager = isArgo(app) ? argoManager : app.kind === "HelmRelease" ? "helm-controller" : "kustomize-controller";
+  const manager = isArgo(app) ? argoManager : app.kind === "HelmRelease" ? helmManager : "kustomize-controller";
   const changed = new Set(fieldDifferences(normalizeObject(live), after).map(({ path }) => path));
   const ignored = ignoredPaths(app, ref);
-  return fieldDifferences(declaredBy(live, manager), after)
+  const ofChart = (manager === helmManager ? writtenByController(live) : [])
+    .flatMap((written) => fieldDifferences(written, after))
+    .filter(({ path, before }) => isFromChart(path, before));
+  return [...fieldDifferences(declaredBy(live, manager), after), ...ofChart]
     .filter(({ path, before }) => before !== undefined && changed.has(path))
     .map(({ path }) => path)
     .filter((path) => !ignored.some((start) => path.startsWith(start)));

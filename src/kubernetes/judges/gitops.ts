@@ -1,8 +1,8 @@
-// Checks whether Argo CD or Flux has finished the sync that carries the plan's token.
+// Checks whether Argo CD has finished the sync that carries the plan's token.
 
 import { listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { appRow, safeLine } from "../gitops/app.ts";
+import { safeLine } from "../gitops/app.ts";
 import { isBlockedByWindow } from "../gitops/operation.ts";
 import type { JobStatus } from "../job-status.ts";
 import type { Judge } from "./judge.ts";
@@ -34,18 +34,5 @@ export const argoSync: Judge = {
     return health === "Healthy"
       ? status("succeeded", "Argo CD has synced it, and it is healthy.")
       : status("running", `Argo CD has synced it. Its health is ${health}.`);
-  },
-};
-
-export const fluxSync: Judge = {
-  name: "flux-sync",
-  read(app, { token }) {
-    if (textAt(app, "status", "lastHandledReconcileAt") !== token)
-      return status("running", "Flux has not reported on this sync.");
-    const { state, why, revision } = appRow(app);
-    if (state === "failing") return status("failed", `The sync failed: ${why}`);
-    return state === "in sync"
-      ? status("succeeded", `Flux has applied ${revision}.`)
-      : status("running", `Its state is “${state}”. ${why}`.trim());
   },
 };

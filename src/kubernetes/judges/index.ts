@@ -1,7 +1,8 @@
 // Lists the status readers (judges) that can verify a goal of kind `status`.
 
 import { argoRollout } from "./argo-rollout.ts";
-import { argoSync, fluxSync } from "./gitops.ts";
+import { fluxFetch, fluxSync } from "./flux.ts";
+import { argoSync } from "./gitops.ts";
 import { helmReleaseJudge } from "./helm-release.ts";
 import type { Judge } from "./judge.ts";
 import { refreshed } from "./refreshed.ts";
@@ -11,6 +12,7 @@ import { sparkJudge } from "./spark.ts";
 export const judges: readonly Judge[] = [
   argoRollout,
   argoSync,
+  fluxFetch,
   fluxSync,
   renewed,
   refreshed,

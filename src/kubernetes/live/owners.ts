@@ -8,6 +8,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { isArgo, safeLine } from "../gitops/app.ts";
 import { type Claim, isName } from "../gitops/claimed-owners.ts";
 import { listsObject } from "../gitops/deployed.ts";
+import { isOfRelease, lacksInventory } from "../gitops/flux-release.ts";
 import type { Live } from "./live.ts";
 
 /** Where Argo CD's manifests install it. */
@@ -55,6 +56,10 @@ export async function provenOwner(cluster: Cluster, claim: Claim, owned: Locator
     name,
   });
   if (first !== null && !isRefusal(first) && listsObject(first, owned)) return liveOf(cluster, kind, first);
+  if (first !== null && !isRefusal(first) && lacksInventory(first)) {
+    const object = await cluster.read(owned);
+    if (object !== null && !isRefusal(object) && isOfRelease(first, object)) return liveOf(cluster, kind, first);
+  }
   if (namespace !== null) return isRefusal(first) ? first : null;
   const all = await cluster.list({ kind, namespace: null, fieldSelector: `metadata.name=${name}`, limit: 50 });
   if (isRefusal(all)) return isRefusal(first) ? first : null;

@@ -1,0 +1,133 @@
+// Plans the fetch of a Flux app's source, as `flux reconcile --with-source` does it, or says why there is none.
+
+import { boundTo, mergePatch, patchOf } from "../../../changes/drafts/change.ts";
+import { at, type JsonObject, textAt } from "../../../core/json/json.ts";
+import { appKinds, type Deployed, maxApps } from "../../../core/kube/gitops-app.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { ObjectChange } from "../../../core/records/object-change.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { AccessRule } from "../../../core/verbs/action.ts";
+import { isName } from "../../../kubernetes/gitops/claimed-owners.ts";
+import { type Children, deployedThrough } from "../../../kubernetes/gitops/deployed.ts";
+import {
+  appsFedBy,
+  type FluxName,
+  fetchedKinds,
+  fluxNameOf,
+  formatFluxName,
+  generatedChartOf,
+  isStatic,
+  requestedAtAnnotation,
+  sourceGroup,
+  sourceOf,
+  withChildren,
+} from "../../../kubernetes/gitops/flux-source.ts";
+import { fluxFetch } from "../../../kubernetes/judges/flux.ts";
+import { listerOf } from "../../../kubernetes/live/list.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+
+export const sourceAccessRules: readonly AccessRule[] = Object.values(fetchedKinds).map((resource) => ({
+  group: sourceGroup,
+  resource,
+  verbs: ["get", "patch"],
+}));
+
+export interface Fetch {
+  /** A repository comes before the chart that is built from it. */
+  readonly changes: readonly ObjectChange[];
+  /** The other apps that deploy what is fetched, and those below them. */
+  readonly others: Children;
+}
+
+/** With more apps the policy is asked about their namespaces instead. */
+const maxNamedApps = 100;
+
+export async function planFetch(cluster: Cluster, app: Live, token: string): Promise<Fetch | Refusal> {
+  const sources = await readSources(cluster, app.object);
+  if (isRefusal(sources)) return sources;
+  const changes = sources.map((source) => fetchOf(source, token));
+  for (const { call } of changes) {
+    const tried = (await cluster.mayWrite(call)) ?? (await cluster.preview(call));
+    if (isRefusal(tried)) return tried;
+  }
+  const others = await readOthers(cluster, app, sources);
+  if (isRefusal(others)) return others;
+  const deploys = [...placesOfApps(others.apps), ...deployedThrough(others)];
+  return { changes: changes.map((change, index) => (index === 0 ? { ...change, deploys } : change)), others };
+}
+
+function fetchOf(source: Live, token: string): ObjectChange {
+  const change = patchOf(source, { metadata: { annotations: { [requestedAtAnnotation]: token } } });
+  return {
+    ...boundTo(change, "spec"),
+    call: { ...change.call, contentType: mergePatch },
+    // Each push that a Receiver hears of writes this annotation, and so does each sync of another app.
+    overwrites: requestedAtAnnotation,
+    awaits: { judge: fluxFetch.name, expected: { token } },
+  };
+}
+
+const cannotFetch = (why: string): Refusal => refuse("unsupported-strategy", why, "");
+
+async function readSources(cluster: Cluster, app: JsonObject): Promise<readonly Live[] | Refusal> {
+  const sources: Live[] = [];
+  let holder = app;
+  // A HelmChart has a source of its own.
+  while (sources.length === 0 || (sources.length === 1 && holder.kind === "HelmChart")) {
+    const named = sourceOf(holder);
+    if (named === null) return cannotFetch(`${formatFluxName(fluxNameOf(holder))} names no source.`);
+    const source = (await readSource(cluster, named)) ?? cannotFetch(`${formatFluxName(named)} does not exist.`);
+    if (isRefusal(source)) return source;
+    sources.unshift(source);
+    holder = source.object;
+  }
+  const generated = generatedChartOf(app);
+  const chart = generated === null ? null : await readSource(cluster, generated);
+  if (isRefusal(chart)) return chart;
+  const all = [...sources, ...(chart === null ? [] : [chart])].filter(({ object }) => !isStatic(object));
+  const suspended = all.find(({ object }) => at(object, "spec", "suspend") === true);
+  if (suspended !== undefined) return cannotFetch(`${formatFluxName(fluxNameOf(suspended.object))} is suspended.`);
+  return all.length > 0 ? all : cannotFetch("Flux has not made its HelmChart yet.");
+}
+
+async function readSource(cluster: Cluster, named: FluxName): Promise<Live | null | Refusal> {
+  const { namespace, name } = named;
+  if (!Object.hasOwn(fetchedKinds, named.kind)) return cannotFetch(`${formatFluxName(named)} takes no such request.`);
+  const kinds = await cluster.kinds();
+  if (isRefusal(kinds)) return kinds;
+  const kind = kinds.find((one) => one.group === sourceGroup && one.kind === named.kind);
+  if (kind === undefined || !isName(name) || !isName(namespace ?? "")) return null;
+  const locator = { cluster: cluster.info.name, kind, namespace, name };
+  const object = await cluster.read(locator);
+  if (object === null || isRefusal(object)) return object;
+  return { object, ref: { ...locator, uid: textAt(object, "metadata", "uid") } };
+}
+
+/** An app in any namespace may use the source. What the person can't list counts as deploying anywhere. */
+async function readOthers(cluster: Cluster, app: Live, sources: readonly Live[]): Promise<Children | Refusal> {
+  const list = await listerOf(cluster, null, { maxPages: maxApps / 500, keep: (object) => object });
+  if (isRefusal(list)) return list;
+  const objects = sources.map(({ object }) => object);
+  const isGit = objects.some(({ kind }) => kind === "GitRepository");
+  const resources = [
+    ...[appKinds.kustomization, appKinds.helmRelease].map(({ resource, group }) => `${resource}.${group}`),
+    ...[fetchedKinds.HelmChart, ...(isGit ? [fetchedKinds.GitRepository] : [])].map((one) => `${one}.${sourceGroup}`),
+  ];
+  const lists = await Promise.all(resources.map((resource) => list(resource)));
+  const all = lists.flatMap(({ items }) => items.map(({ object, ref }) => ({ ...object, kind: ref.kind.kind })));
+  const fed = appsFedBy(objects, all).filter((one) => textAt(one, "metadata", "uid") !== app.ref.uid);
+  const { apps, unread } = withChildren(fed, all);
+  const unlisted = resources.filter((_, index) => lists[index]?.whole.includes(null) !== true);
+  return { apps, unread: [...unlisted.map((resource) => `all ${resource.split(".")[0]}`), ...unread] };
+}
+
+/** A rule about another app itself also holds for a fetch that makes it sync. */
+function placesOfApps(apps: readonly JsonObject[]): readonly Deployed[] {
+  const named = apps.map(fluxNameOf).map(({ kind, namespace, name }) => ({
+    namespace,
+    kind: `${kind.toLowerCase()}.${(kind === "HelmRelease" ? appKinds.helmRelease : appKinds.kustomization).group}`,
+    name,
+  }));
+  if (named.length <= maxNamedApps) return named;
+  return [...new Set(named.map(({ namespace }) => namespace))].map((namespace) => ({ namespace, kind: "", name: "" }));
+}

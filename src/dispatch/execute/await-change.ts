@@ -1,0 +1,62 @@
+// Waits between two writes until a controller has acted on the first, such as the fetch before a Flux sync.
+
+import type { Holder } from "../../approvals/lifecycle/events.ts";
+import { textAt } from "../../core/json/json.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import type { ObjectChange } from "../../core/records/object-change.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { formatDuration, minuteMs } from "../../core/time/duration.ts";
+import type { JobStatus } from "../../kubernetes/job-status.ts";
+import { judges } from "../../kubernetes/judges/index.ts";
+import type { ApplyOutcome, ExecutionContext } from "../handling.ts";
+import { transition } from "../request/transition.ts";
+import { leaseMs } from "./context.ts";
+import type { MustLeave } from "./shutdown.ts";
+
+/** Twice the default timeout of a Flux source. The request keeps its locks meanwhile. */
+const withinMs = 2 * minuteMs;
+const everyMs = 500;
+
+/** Returns null once the change before `index` has taken effect, or if it awaits nothing. It only reads, so it can be repeated after a crash. */
+export async function awaitChangeBefore(
+  acting: ExecutionContext,
+  request: Request,
+  { index, holder, mustLeave }: { readonly index: number; readonly holder: Holder; readonly mustLeave: MustLeave },
+): Promise<ApplyOutcome | null> {
+  const change = request.plan.changes[index - 1];
+  if (change?.kind !== "object" || change.awaits === undefined) return null;
+  const { deps } = acting;
+  const until = deps.clock.now() + withinMs;
+  for (let renewAt = 0; !mustLeave(); await deps.clock.wait(everyMs)) {
+    if (deps.clock.now() >= renewAt) {
+      const says = `waiting for ${fullName(change.object)}`;
+      const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs, says });
+      if (isRefusal(alive)) return { kind: "lost", says: alive.message };
+      renewAt = deps.clock.now() + leaseMs / 4;
+    }
+    const { kind, says } = await look(acting, change);
+    if (kind === "succeeded") return null;
+    if (kind === "failed") return { kind: "stopped", outcome: "failed", says };
+    if (deps.clock.now() >= until) {
+      const late = `${says} The bot waited for ${formatDuration(withinMs)}. The controller may still act on it.`;
+      return { kind: "stopped", outcome: "failed", says: late };
+    }
+  }
+  return { kind: "left" };
+}
+
+async function look(
+  { clusters }: ExecutionContext,
+  { object: ref, awaits }: ObjectChange,
+): Promise<Pick<JobStatus, "kind" | "says">> {
+  const [cluster, judge] = [clusters.get(ref.cluster), judges.find(({ name }) => name === awaits?.judge)];
+  if (cluster === null || judge === undefined || awaits === undefined)
+    return { kind: "failed", says: `This bot can't check ${fullName(ref)}.` };
+  const object = await cluster.readToWrite(ref);
+  if (isRefusal(object))
+    return { kind: object.code === "cluster-unreachable" ? "running" : "failed", says: object.message };
+  if (object === null || textAt(object, "metadata", "uid") !== ref.uid)
+    return { kind: "failed", says: `${fullName(ref)} was deleted.` };
+  return judge.read(object, awaits.expected);
+}

@@ -1,0 +1,53 @@
+// Plans a Flux sync again without the fetch of its source where the policy or a freeze stops that fetch.
+// The fetch also reaches other apps, and what holds for those must not take the plain sync away.
+
+import { isEnough } from "../approvals/policy/steps.ts";
+import type { Decision } from "../core/policy/policy.ts";
+import type { Ports } from "../core/ports/index.ts";
+import { objectChanges, type Plan } from "../core/records/plan.ts";
+import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { fluxFetch } from "../kubernetes/judges/flux.ts";
+import { decideNow } from "./decide/decide-now.ts";
+import { typedIn, withIncidents } from "./decide/with-incidents.ts";
+import type { Deps } from "./deps.ts";
+import type { Invoked } from "./parse/invoke.ts";
+import { type PlanInput, preparePlan } from "./plan/prepare.ts";
+import { questionAbout } from "./plan/question.ts";
+
+interface Planning extends Pick<PlanInput, "commandContext" | "digestKey"> {
+  readonly invoked: Invoked;
+  /** Nobody may be there to approve more, so a step of a run also leaves out a fetch that would need that. */
+  readonly isStep?: true;
+  readonly runbook?: string | undefined;
+}
+
+/** For any verb: a plan without a fetch is returned as it is. */
+export async function planWithOptionalFetch(deps: Deps, ports: Ports, planning: Planning): Promise<Plan | Refusal> {
+  const { invoked, commandContext, digestKey, isStep } = planning;
+  const input = { action: invoked.action, args: invoked.args, commandContext, digestKey };
+  const plan = await preparePlan(deps, ports, input);
+  if (isRefusal(plan) || !objectChanges(plan.changes).some(({ awaits }) => awaits?.judge === fluxFetch.name))
+    return plan;
+  const without = (withoutFetch: string) =>
+    preparePlan(deps, ports, { ...input, commandContext: { ...commandContext, withoutFetch } });
+  const decision = await decide(deps, plan, planning);
+  if (isRefusal(decision)) return decision;
+  if (decision.kind === "deny")
+    return without(`A fetch reaches the source and all of its apps, and that is not allowed: ${decision.reason}`);
+  if (isStep !== true || decision.kind === "allow") return plan;
+  const plain = await without("A fetch reaches the source and all of its apps, and that needs more approvals.");
+  const needed = isRefusal(plain) ? plain : await decide(deps, plain, planning);
+  if (isRefusal(needed)) return needed;
+  return needed.kind === "approvals" && isEnough(needed.requirement, decision) ? plan : plain;
+}
+
+async function decide(
+  deps: Deps,
+  plan: Plan,
+  { invoked, commandContext, runbook }: Planning,
+): Promise<Decision | Refusal> {
+  const { person, requestedAt: now, reason = null } = commandContext;
+  const about = await questionAbout(deps, invoked, plan, { person, now, dryRun: false, reason, runbook });
+  const question = await withIncidents(deps, about, typedIn(commandContext, invoked.action.name));
+  return isRefusal(question) ? question : decideNow(deps, question);
+}

@@ -1,0 +1,35 @@
+// Recognizes the objects of a HelmRelease that keeps no inventory, and the fields that its chart declares.
+// helm-controller has `status.inventory` and server-side apply only from 1.5 on.
+
+import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { onlyOwned } from "../owned-fields.ts";
+import { helmReleaseOf } from "./claimed-owners.ts";
+import { isRemote } from "./deployed.ts";
+
+export const helmManager = "helm-controller";
+
+export const lacksInventory = (app: JsonObject): boolean =>
+  app.kind === "HelmRelease" && at(app, "status", "inventory") === undefined && !isRemote(app);
+
+const entriesOfController = (object: JsonObject) =>
+  listAt(object, "metadata", "managedFields").filter((one) => textAt(one, "manager") === helmManager);
+
+/** A copy has the same labels and annotations, but another manager wrote it. */
+export function isOfRelease(app: JsonObject, object: JsonObject): boolean {
+  const [release, latest] = [helmReleaseOf(object), mapAt(app, "status", "history", 0)];
+  if (release === null || release.name !== latest.name || release.namespace !== latest.namespace) return false;
+  return entriesOfController(object).length > 0 || listAt(object, "metadata", "managedFields").length === 0;
+}
+
+/** The fields that helm-controller wrote without server-side apply. They include the server's defaults. */
+export function writtenByController(object: JsonObject): readonly JsonObject[] {
+  return entriesOfController(object)
+    .filter((one) => textAt(one, "operation") === "Update")
+    .map((one) => mapAt(onlyOwned(object, mapAt(one, "fieldsV1"))));
+}
+
+const withoutDefault = /^data[.[]|\]\.(?:image|command|args|env|resources)(?:$|[.[])|^spec\.(?:schedule|maxReplicas)$/;
+
+/** Whether only the chart can have set it. A chart that leaves the replicas to an autoscaler gets the default of 1. */
+export const isFromChart = (path: string, value: unknown): boolean =>
+  path === "spec.replicas" ? value !== 1 : withoutDefault.test(path);

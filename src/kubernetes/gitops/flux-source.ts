@@ -1,0 +1,97 @@
+// Reads which source a Flux object takes its files from, and which apps a new revision of a source reaches.
+
+import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { type Children, childrenOf, isRemote } from "./deployed.ts";
+
+export const sourceGroup = "source.toolkit.fluxcd.io";
+
+/** The kinds that fetch on request, with their resources. */
+export const fetchedKinds = {
+  GitRepository: "gitrepositories",
+  OCIRepository: "ocirepositories",
+  Bucket: "buckets",
+  HelmRepository: "helmrepositories",
+  HelmChart: "helmcharts",
+} as const;
+
+export const requestedAtAnnotation = "reconcile.fluxcd.io/requestedAt";
+export const resetAtAnnotation = "reconcile.fluxcd.io/resetAt";
+
+export interface FluxName {
+  readonly kind: string;
+  readonly namespace: string | null;
+  readonly name: string;
+}
+
+export const formatFluxName = ({ kind, namespace, name }: FluxName): string => `${kind} ${namespace}/${name}`;
+
+export const fluxNameOf = (object: JsonObject): FluxName => ({
+  kind: textAt(object, "kind"),
+  namespace: textAt(object, "metadata", "namespace"),
+  name: textAt(object, "metadata", "name"),
+});
+
+const resolved = (reference: Json, holder: JsonObject): FluxName => ({
+  kind: textAt(reference, "kind"),
+  namespace: textAt(reference, "namespace") || textAt(holder, "metadata", "namespace"),
+  name: textAt(reference, "name"),
+});
+
+/** What the spec of an app or a HelmChart names. */
+export function sourceOf(object: JsonObject): FluxName | null {
+  const reference =
+    at(object, "spec", "chartRef") ??
+    at(object, "spec", "chart", "spec", "sourceRef") ??
+    at(object, "spec", "sourceRef");
+  return reference === undefined ? null : resolved(reference, object);
+}
+
+/** The HelmChart that helm-controller makes of `spec.chart`, beside the source. */
+export function generatedChartOf(release: JsonObject): FluxName | null {
+  const reference = at(release, "spec", "chart", "spec", "sourceRef");
+  if (reference === undefined) return null;
+  const { namespace, name } = fluxNameOf(release);
+  return { ...resolved(reference, release), kind: "HelmChart", name: `${namespace}-${name}` };
+}
+
+/** A HelmRepository of this type is only an address. No controller handles it. */
+export const isStatic = (source: JsonObject): boolean =>
+  source.kind === "HelmRepository" && textAt(source, "spec", "type") === "oci";
+
+function inputsOf(object: JsonObject): readonly FluxName[] {
+  const included = listAt(object, "spec", "include").map((one) =>
+    resolved({ kind: "GitRepository", name: textAt(one, "repository", "name") }, object),
+  );
+  return [sourceOf(object), generatedChartOf(object), ...included].filter((one) => one !== null);
+}
+
+const keyOf = (object: JsonObject): string => formatFluxName(fluxNameOf(object));
+
+export const isFluxApp = ({ kind }: JsonObject): boolean => kind === "Kustomization" || kind === "HelmRelease";
+
+/** Those of `all` that act on a new revision of these sources, also through a chart or a repository that includes one. */
+export function appsFedBy(sources: readonly JsonObject[], all: readonly JsonObject[]): readonly JsonObject[] {
+  const fed = new Set(sources.map(keyOf));
+  // What an ExternalArtifact is made of is written in another controller's objects, so it may be any source.
+  const isFed = (input: FluxName): boolean => input.kind === "ExternalArtifact" || fed.has(formatFluxName(input));
+  const active = all.filter((one) => at(one, "spec", "suspend") !== true);
+  for (let size = 0; size < fed.size; ) {
+    size = fed.size;
+    for (const one of active) if (inputsOf(one).some(isFed)) fed.add(keyOf(one));
+  }
+  return active.filter((one) => isFluxApp(one) && fed.has(keyOf(one)));
+}
+
+/** These apps and all below them. A child that is not among `all` counts as unread. */
+export function withChildren(apps: readonly JsonObject[], all: readonly JsonObject[]): Children {
+  const known = new Map(all.map((one) => [keyOf(one), one]));
+  const found = new Set(apps);
+  const unread = new Set<string>();
+  for (const parent of found)
+    for (const key of childrenOf(parent).map(formatFluxName)) {
+      const child = isRemote(parent) ? undefined : known.get(key);
+      if (child === undefined) unread.add(key);
+      else found.add(child);
+    }
+  return { apps: [...found], unread: [...unread] };
+}
