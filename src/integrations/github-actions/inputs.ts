@@ -30,8 +30,11 @@ export async function inputsIn(text: string, file: string): Promise<readonly Inp
   const { parse } = await import("yaml");
   let on: Json | undefined;
   try {
-    // Every value stays text, so that the option 1.10 does not become 1.1.
-    on = at(parse(text, { schema: "failsafe", logLevel: "error", uniqueKeys: false }) as Json, "on");
+    // Every value but null stays text, so that the option 1.10 does not become 1.1.
+    on = at(
+      parse(text, { schema: "failsafe", customTags: ["null"], logLevel: "error", uniqueKeys: false }) as Json,
+      "on",
+    );
   } catch {
     return wrong("it is not valid YAML");
   }

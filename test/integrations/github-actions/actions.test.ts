@@ -157,6 +157,11 @@ test("a workflow's file is read as it is written", async () => {
     await inputsIn("on: {workflow_dispatch: {inputs: {go: {type: choice, options: [1.10]}}}}", "a.yml"),
     [{ choices: ["1.10"] }],
   );
+  const defaults = ["null", "~", "NULL", "", '"null"', "'~'", "nullable"].map((one, at) => `i${at}: {default: ${one}}`);
+  assert.partialDeepStrictEqual(
+    await inputsIn(`on: {workflow_dispatch: {inputs: {${defaults.join(", ")}}}}`, "a.yml"),
+    ["", "", "", "", "null", "~", "nullable"].map((fallback) => ({ fallback })),
+  );
   assert.match(refused(await inputsIn("on: push", "a.yml")), /no trigger/);
   assert.match(refused(await inputsIn("on: [", "a.yml")), /not valid YAML/);
 });
