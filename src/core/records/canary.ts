@@ -49,6 +49,6 @@ export function canaryTerms(canary: PlannedCanary): readonly string[] {
   const { workload, maxErrorPercent, minRequests } = canary;
   return [
     `Steps: ${stepsText(canary)}.`,
-    `Check: in each step ${workload.name} answers at least ${minRequests} requests, with at most ${maxErrorPercent}% errors (5xx).`,
+    `Check: in each step ${workload.name} answers at least ${minRequests} requests, with at most ${maxErrorPercent}% errors (5xx; in Istio also failed gRPC calls).`,
   ];
 }

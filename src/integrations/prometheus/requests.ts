@@ -8,6 +8,8 @@ interface Family {
   readonly buckets: string;
   /** The labels that may hold the status code. */
   readonly status: readonly string[];
+  /** Selects the failed gRPC calls, whose HTTP status is 200. */
+  readonly failedGrpc?: string;
   readonly isInMs?: true;
   /** Builds the selector, for a family whose labels differ from a pod's. */
   readonly where?: (place: Place, ...more: readonly string[]) => string;
@@ -22,6 +24,8 @@ const families: readonly Family[] = [
     buckets: "istio_request_duration_milliseconds_bucket",
     isInMs: true,
     status: ["response_code"],
+    // The codes that stand for a 5xx: UNKNOWN, DEADLINE_EXCEEDED, UNIMPLEMENTED, INTERNAL, UNAVAILABLE and DATA_LOSS.
+    failedGrpc: 'grpc_response_status=~"2|4|12|13|14|15"',
     by: "destination_workload",
     where: inMesh,
   },
@@ -81,13 +85,16 @@ export function requestQueries(place: Place, known: readonly string[], window = 
 }
 
 /** Of a namespace, each workload is shown for itself. */
-function countedBy(place: Place, { counter, status, where = selector, by }: Family, window: string) {
-  const sum = (...more: readonly string[]): string => {
-    const rate = `rate(${counter}${where(place, ...more)}[${window}])`;
+function countedBy(place: Place, { counter, status, failedGrpc, where = selector, by }: Family, window: string) {
+  // A series that fits several of the matchers counts once.
+  const sum = (...anyOf: readonly string[]): string => {
+    const selectors = anyOf.length === 0 ? [where(place)] : anyOf.map((matcher) => where(place, matcher));
+    const rate = selectors.map((one) => `rate(${counter}${one}[${window}])`).join(" or ");
     return place.workload === null ? `sum by (${by ?? "workload"}) (${withWorkload(rate, by)})` : `sum(${rate})`;
   };
   // Without failures there is no failure series, so the share falls back to 0.
-  const failed = [...status.map((label) => sum(`${label}=~"5.."`)), `0 * ${sum()}`].join(" or ");
+  const grpc = failedGrpc === undefined ? [] : [failedGrpc];
+  const failed = [...status.map((label) => sum(`${label}=~"5.."`, ...grpc)), `0 * ${sum()}`].join(" or ");
   return { rate: sum(), errors: `(${failed}) / (${sum()} > 0)` };
 }
 
