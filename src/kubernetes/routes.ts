@@ -82,24 +82,6 @@ export function splitText(split: Json): string {
   return [...new Set(rules.map((rule) => rule.join(", ")))].join("; ");
 }
 
-/** Why the route as it is now may not be in effect. Istio writes no status by default. */
-export function checkRouteAccepted(route: JsonObject): string | null {
-  if (isIstio(route)) return null;
-  const parents = listAt(route, "status", "parents");
-  if (parents.length < Math.max(1, listAt(route, "spec", "parentRefs").length))
-    return "A gateway has not accepted the route.";
-  for (const parent of parents)
-    for (const type of ["Accepted", "ResolvedRefs"]) {
-      const condition = listAt(parent, "conditions").find((one) => textAt(one, "type") === type);
-      const name = textAt(parent, "parentRef", "name");
-      if (numberAt(condition, -1, "observedGeneration") < numberAt(route, 0, "metadata", "generation"))
-        return `Gateway ${name} has not confirmed the current weights.`;
-      if (textAt(condition, "status") !== "True")
-        return `Gateway ${name} rejects the route (${textAt(condition, "reason")}).`;
-    }
-  return null;
-}
-
 /** The name of the Service that a host stands for, or null if it is not in this namespace. */
 export function serviceOfHost(host: string, namespace: string): string | null {
   const [name = "", its = namespace, svc = "svc"] = host.split(".");

@@ -9,7 +9,7 @@ import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { watchEndpoints } from "../../src/dispatch/execute/watch-endpoints.ts";
 import { gauge } from "../../src/integrations/prometheus/gauge.ts";
-import { checkRouteAccepted, splitAt, splitPatch } from "../../src/kubernetes/routes.ts";
+import { splitAt, splitPatch } from "../../src/kubernetes/routes.ts";
 import { openVerbHarness, type VerbHarness } from "./harness.ts";
 
 const to = (host: string, subset?: string) => ({ destination: { host, ...(subset && { subset }) }, weight: 1 });
@@ -129,13 +129,4 @@ test("a preview rule keeps its backend, and a gateway's status counts only for t
   ];
   const route = { kind: "HTTPRoute", metadata: { generation: 2 }, spec: { rules: rules(1, 0) } };
   assert.deepEqual(splitPatch(route, "new", splitAt(route, "new", 5)), { spec: { rules: rules(95, 5) } });
-  const why = (observedGeneration: number, status: string) => {
-    const conditions = ["Accepted", "ResolvedRefs"].map((type) => ({ type, status, observedGeneration }));
-    return checkRouteAccepted({ ...route, status: { parents: [{ conditions }] } });
-  };
-  assert.match(
-    `${checkRouteAccepted(route)} ${why(1, "True")} ${why(2, "False")}`,
-    /not accepted.*not confirmed.*rejects/,
-  );
-  assert.equal(why(2, "True"), null);
 });

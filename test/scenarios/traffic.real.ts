@@ -112,6 +112,8 @@ test("a Service switches, an Istio canary passes, and a Gateway API canary waits
     /2 ready pods of the new version and 0 others/,
   );
 
+  assert.match(await sendCommand(place, ana, "canary storefront/front green"), /would go back.*has not accepted/);
+  await accept();
   const gateway = await startApprovedRun(place, "canary storefront/front green --steps 10,100 --every 20s");
   const istio = await startApprovedRun(place, "canary storefront/gallery v2 --steps 10,100 --every 20s");
   for (const state of [/Step 1 of 2/, /Step 2 of 2/]) {
@@ -119,7 +121,7 @@ test("a Service switches, an Istio canary passes, and a Gateway API canary waits
     await nextStep();
   }
   await waitForCanaryText(place, istio, /Passed/);
-  await waitForCanaryText(place, gateway, /Step 1 of 2.*has not accepted the route/);
+  await waitForCanaryText(place, gateway, /Step 1 of 2.*has not confirmed the current weights/);
   await accept();
   await waitForCanaryText(place, gateway, /The limit is 1%/);
   await nextStep();

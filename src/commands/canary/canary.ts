@@ -9,6 +9,7 @@ import { minuteMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { workloadBehind } from "../../kubernetes/live/backends.ts";
 import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
+import { checkRouteConfirms } from "../../kubernetes/route-status.ts";
 import {
   type Backend,
   backendsIn,
@@ -55,7 +56,7 @@ export const canary = defineChange({
     const server = canaries.serverFor(target.cluster, instance);
     return isRefusal(server) ? server : { live, backend, workload, server };
   },
-  decide({ live, backend: { id: to, percent }, workload: { kind, name, uid }, server }, args) {
+  decide({ live, backend: { id: to, percent }, workload: { kind, name, uid }, server }, args, { isAhead }) {
     const { object, ref } = live;
     const { steps = [10, 25, 50, 100].filter((step) => step > percent), every: everyMs = 300_000 } = args;
     const [first = 0] = steps;
@@ -64,6 +65,14 @@ export const canary = defineChange({
         "already-so",
         `${to} already gets ${Math.round(percent)}% of the requests, and the first step must be higher.`,
         seeWeights(live),
+      );
+    // An earlier step of the run may create or repair the route.
+    const unconfirmed = isAhead === true ? null : checkRouteConfirms(object);
+    if (unconfirmed !== null)
+      return refuse(
+        "not-confirmed",
+        `A canary on ${fullName(ref)} would go back at its first step, since each step needs the gateway's confirmation. ${unconfirmed}`,
+        `See its status: \`/ops describe ${typedName(ref)}\`. To set the weights without a check, use \`/ops apply\`.`,
       );
     const during = splitAt(object, to, first);
     const afterMs = steps.length * (everyMs + missingDataTimeoutMs) + missingDataTimeoutMs;

@@ -11,7 +11,8 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { clusterIn, scope, type Target } from "../../core/verbs/params.ts";
 import { listerOf } from "../../kubernetes/live/list.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
-import { backendsIn, checkRouteAccepted, percentOf, routeKinds, rulesIn } from "../../kubernetes/routes.ts";
+import { checkRouteAccepted } from "../../kubernetes/route-status.ts";
+import { backendsIn, percentOf, routeKinds, rulesIn } from "../../kubernetes/routes.ts";
 import { mutualTls, rootNamespace } from "./routing/mutual-tls.ts";
 
 const maxRows = 50;
