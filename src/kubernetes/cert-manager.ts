@@ -24,6 +24,12 @@ export function formatCondition(object: Json, type: string): string {
 export const statusTime = (object: Json, field: string): number | null =>
   Date.parse(textAt(object, "status", field)) || null;
 
+/** For how long cert-manager has been issuing it, if that is longer than a renewal takes. Otherwise null. */
+export function stuckForMs(certificate: Json, now: number): number | null {
+  const ms = now - Date.parse(textAt(conditionOf(certificate, "Issuing"), "lastTransitionTime"));
+  return isTrue(certificate, "Issuing") && ms > issuingMs ? ms : null;
+}
+
 /** A certificate that lives for a day always ends soon. That matters only once its renewal is late. */
 export function warnFrom(endsAt: number, certificate: Json): number {
   return Math.min(endsAt, Math.max(endsAt - soonMs, (statusTime(certificate, "renewalTime") ?? 0) + issuingMs));

@@ -8,13 +8,21 @@ export const externalSecretKind = "externalsecrets.external-secrets.io";
 export const secretNameOf = (external: JsonObject): string =>
   textAt(external, "spec", "target", "name") || textAt(external, "metadata", "name");
 
+/** With `target.manifest` it fills an object of another kind, such as a ConfigMap. */
+const targetKindOf = (external: JsonObject): string =>
+  textAt(external, "spec", "target", "manifest", "kind") || "Secret";
+
+export const fillsSecret = (external: JsonObject): boolean => targetKindOf(external) === "Secret";
+
+export const formatTarget = (external: JsonObject): string => `${targetKindOf(external)} ${secretNameOf(external)}`;
+
 /** It is also Ready when the store returned nothing: only the reason, or for a retained Secret the message, tells. */
 export function isSynced(external: JsonObject): boolean {
   const ready = conditionOf(external, "Ready");
   return (
     isTrue(external, "Ready") &&
     ["SecretSynced", "ResourceSynced"].includes(textAt(ready, "reason")) &&
-    /^(secret (was )?synced)?$/i.test(textAt(ready, "message"))
+    /^((secret|resource) (was )?synced)?$/i.test(textAt(ready, "message"))
   );
 }
 
@@ -33,7 +41,7 @@ export function syncProblem(external: JsonObject): string {
 /** What a refresh destroys if the store has lost a value. With Merge, the status still says that it is synced. */
 export function deletionWarnings(external: JsonObject): readonly string[] {
   const policy = textAt(external, "spec", "target", "deletionPolicy");
-  const secret = `the Secret ${secretNameOf(external)} (deletionPolicy: ${policy})`;
+  const secret = `the ${formatTarget(external)} (deletionPolicy: ${policy})`;
   if (policy === "Delete") return [`If the store returns nothing, External Secrets deletes ${secret}.`];
   return policy === "Merge" ? [`Keys that the store does not return are removed from ${secret}.`] : [];
 }

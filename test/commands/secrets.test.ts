@@ -144,6 +144,31 @@ test("what is wrong with a certificate", () => {
   assert.match(says(undefined, { conditions: [] }), /not ready/);
 });
 
+test("a renewal that has been under way for long is a problem, and says for how long", () => {
+  const since = (days: number): JsonObject => {
+    const issuing = { type: "Issuing", status: "True", lastTransitionTime: stamp(days) };
+    return { status: { notAfter: stamp(40), conditions: [{ type: "Ready", status: "True" }, issuing] } };
+  };
+  const ref = refOf("Certificate", "www");
+  const problem = (days: number) => problemOf({ ref, secret: "", content: undefined, managed: since(days) }, now);
+  assert.equal(problem(-0.01), null);
+  assert.match(problem(-0.25)?.says ?? "", /expires in 40 days.*under way for 6 hours/);
+  const refusal = renew.decide({ ref, object: since(-9) }, { target: ref }, { ...commandContext, requestedAt: now });
+  assert.match(JSON.stringify(refusal), /under way for 9 days, so it is stuck/);
+});
+
+test("an ExternalSecret that fills a ConfigMap is synced, and is not taken for the Secret of that name", () => {
+  const ready = { type: "Ready", status: "True", reason: "ResourceSynced", message: "secret synced" };
+  const object = {
+    spec: { target: { name: "flags", manifest: { apiVersion: "v1", kind: "ConfigMap" } } },
+    status: { syncedResourceVersion: "2", conditions: [ready] },
+  };
+  const live = { ref: refOf("ExternalSecret", "flags"), object };
+  assert.equal(refreshed.read(object, { version: "1" }).says, "The ConfigMap flags now matches the store.");
+  assert.match(formatSyncState(live, now), /^ConfigMap flags is synced from/);
+  assert.match(JSON.stringify(rotationOf(refOf("Secret", "flags"), [live])), /has no ExternalSecret/);
+});
+
 test("pods that started before the values were written may hold old ones", () => {
   for (const spec of [
     { initContainers: [{ env: [{ valueFrom: { secretKeyRef: { name: "a" } } }] }] },

@@ -5,7 +5,7 @@ import { message, type Piece } from "../../core/messages/message.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import type { Problem } from "../../core/verbs/check.ts";
 import { scope } from "../../core/verbs/params.ts";
-import { certificateKind, isTrue } from "../../kubernetes/cert-manager.ts";
+import { certificateKind, isTrue, stuckForMs } from "../../kubernetes/cert-manager.ts";
 import { shortName, titleOf } from "../checks/findings/fixes.ts";
 import {
   type ClusterCertificate,
@@ -61,7 +61,8 @@ function rowOf(held: ClusterCertificate, problem: Problem | null, now: number): 
   const hosts = hostsOf(held);
   const named =
     hosts.slice(0, maxHosts).join(", ") + (hosts.length > maxHosts ? ` and ${hosts.length - maxHosts} more` : "");
-  const renewal = managed === null ? "" : isTrue(managed, "Issuing") ? "being renewed now" : "cert-manager renews it";
+  const issuing = stuckForMs(managed, now) === null ? "being renewed now" : "its renewal is stuck";
+  const renewal = managed === null ? "" : isTrue(managed, "Issuing") ? issuing : "cert-manager renews it";
   const about: Piece = { kind: "small", text: [[ref.cluster, named, renewal].filter(Boolean).join(" · ")] };
   if (problem === null)
     return [{ kind: "text", icon: "ok", text: [`${titleOf(ref)} ${formatExpiry(endOf(held) ?? now, now)}`] }, about];

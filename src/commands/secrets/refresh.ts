@@ -10,7 +10,7 @@ import {
   checkRefreshable,
   deletionWarnings,
   externalSecretKind,
-  secretNameOf,
+  formatTarget,
 } from "../../kubernetes/external-secrets.ts";
 import { refreshed, syncOf } from "../../kubernetes/judges/refreshed.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
@@ -45,7 +45,7 @@ export const refresh = defineChange({
       goals: [{ kind: "status", object: ref, judge: refreshed.name, expected: syncOf(object) }],
       highlights: deletionWarnings(object),
       verifyWithinMs: 5 * minuteMs,
-      ...secretOverwriteParts(secretNameOf(object), ref),
+      ...secretOverwriteParts(formatTarget(object), ref),
     });
   },
 });

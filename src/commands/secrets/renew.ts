@@ -6,9 +6,10 @@ import { fullName, typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
-import { certificateKind, isTrue } from "../../kubernetes/cert-manager.ts";
+import { certificateKind, isTrue, stuckForMs } from "../../kubernetes/cert-manager.ts";
 import { issuanceOf, renewed } from "../../kubernetes/judges/renewed.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
+import { formatStuck } from "./values/cluster-certificates.ts";
 import { secretOverwriteParts } from "./values/new-values.ts";
 import { privateKeyFacts } from "./values/private-key.ts";
 
@@ -31,6 +32,13 @@ export const renew = defineChange({
   decide(live, _args, { requestedAt, reason }) {
     const { object, ref } = live;
     // Not `already-so`: a runbook would go on as if the new certificate were there.
+    const stuckMs = stuckForMs(object, requestedAt);
+    if (stuckMs !== null)
+      return refuse(
+        "not-confirmed",
+        `A renewal of ${fullName(ref)} has been under way for ${formatStuck(stuckMs)}, so it is stuck. cert-manager starts no second one.`,
+        `Its CertificateRequest, Order or Challenge says why: \`kubectl describe certificaterequest,order,challenge --namespace ${ref.namespace}\``,
+      );
     if (isTrue(object, "Issuing"))
       return refuse(
         "not-confirmed",
@@ -46,7 +54,7 @@ export const renew = defineChange({
       lastTransitionTime: `${new Date(requestedAt).toISOString().slice(0, 19)}Z`,
     };
     const others = listAt(object, "status", "conditions").filter((one) => textAt(one, "type") !== "Issuing");
-    const secret = secretOverwriteParts(textAt(object, "spec", "secretName"), ref);
+    const secret = secretOverwriteParts(`Secret ${textAt(object, "spec", "secretName")}`, ref);
     const key = privateKeyFacts(live, reason ?? "");
     return draft({
       title: `Renew the certificate ${formatObjectInProse(ref)}`,

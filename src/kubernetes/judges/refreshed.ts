@@ -1,7 +1,7 @@
 // Checks whether External Secrets has refreshed a Secret since the bot asked it to.
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import { conditionOf } from "../cert-manager.ts";
-import { isSynced, secretNameOf, syncProblem } from "../external-secrets.ts";
+import { formatTarget, isSynced, secretNameOf, syncProblem } from "../external-secrets.ts";
 import type { Judge } from "./judge.ts";
 
 /** The version is a hash of the annotations, so a periodic refresh neither counts as ours nor voids an approval. */
@@ -17,7 +17,7 @@ export const refreshed: Judge = {
     const { version, isFailing } = syncOf(object);
     const hasRun = version !== "" && version !== before.version;
     if (hasRun && isSynced(object))
-      return { kind: "succeeded", done: 1, total: 1, says: `The Secret ${name} now matches the store.` };
+      return { kind: "succeeded", done: 1, total: 1, says: `The ${formatTarget(object)} now matches the store.` };
     const why = syncProblem(object);
     if (hasRun || (isFailing && before.isFailing !== true))
       return { kind: "failed", done: 0, total: 1, says: `External Secrets could not refresh ${name}: ${why}.` };

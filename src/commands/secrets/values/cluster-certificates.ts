@@ -3,13 +3,14 @@
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import { counted } from "../../../core/text/plural.ts";
-import { dayMs } from "../../../core/time/duration.ts";
+import { dayMs, hourMs } from "../../../core/time/duration.ts";
 import type { Problem, SuggestedFix } from "../../../core/verbs/check.ts";
 import {
   certificateKind,
   formatCondition,
   isTrue,
   statusTime,
+  stuckForMs,
   tlsSecrets,
   warnFrom,
 } from "../../../kubernetes/cert-manager.ts";
@@ -70,6 +71,18 @@ export function formatExpiry(endsAt: number, now: number): string {
   return `expires ${days === 0 ? "within a day" : `in ${counted(days, "day")}`}, on ${day}`;
 }
 
+export const formatStuck = (ms: number): string =>
+  ms < 2 * dayMs ? counted(Math.floor(ms / hourMs), "hour") : counted(Math.floor(ms / dayMs), "day");
+
+/** A further sentence, or nothing. */
+function formatRenewalTrouble(managed: KubeObject | null, now: number): string {
+  const stuckMs = stuckForMs(managed, now);
+  if (stuckMs !== null) return `. Its renewal has been under way for ${formatStuck(stuckMs)}`;
+  return statusTime(managed, "lastFailureTime") === null || isTrue(managed, "Issuing")
+    ? ""
+    : `. Its renewal failed: ${formatCondition(managed, "Issuing")}`;
+}
+
 export function problemOf(held: ClusterCertificate, now: number): Problem | null {
   const { ref, managed, content } = held;
   const found = (how: string, says: string): Problem => {
@@ -81,10 +94,7 @@ export function problemOf(held: ClusterCertificate, now: number): Problem | null
   const endsAt = endOf(held);
   const isOfChain = at(content, "chainEndsAt") !== undefined;
   const ends = `${isOfChain ? "has an issuer in its chain that " : ""}${formatExpiry(endsAt ?? now, now)}`;
-  const failure =
-    statusTime(managed, "lastFailureTime") === null || isTrue(managed, "Issuing")
-      ? ""
-      : `. Its renewal failed: ${formatCondition(managed, "Issuing")}`;
+  const failure = formatRenewalTrouble(managed, now);
   if (endsAt !== null && endsAt <= now) return found("expired", ends + failure);
   if (numberAt(content, 0, "notBefore") > now) return found("early", "is not valid yet");
   if (endsAt === null || (managed !== null && !isTrue(managed, "Ready")))

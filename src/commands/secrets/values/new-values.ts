@@ -4,14 +4,14 @@ import type { Draft } from "../../../core/records/plan.ts";
 
 /** The risk makes policy rules on Secret changes apply, although the bot writes another object. */
 export function secretOverwriteParts(
-  secret: string,
+  target: string,
   source: ObjectRef,
 ): Pick<Draft, "risks" | "notes" | "undo" | "alsoDecidedAs"> {
-  const says = `The Secret ${secret} is overwritten.`;
+  const says = `The ${target} is overwritten.`;
   return {
     risks: [{ kind: "secret-change", level: "medium", says, object: fullName(source) }],
     alsoDecidedAs: { verb: "apply", args: { cluster: source.cluster, namespace: source.namespace ?? "" } },
-    notes: ["No pod is restarted. Pods that read the Secret only at their start keep the old value."],
+    notes: ["No pod is restarted. Pods that read it only at their start keep the old value."],
     undo: { kind: "none", because: "not possible. The bot keeps no old values." },
   };
 }

@@ -7,7 +7,7 @@ import { fullName, type ObjectRef, typedName } from "../../../core/kube/kube.ts"
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { TypedStep } from "../../../features/runbooks/model/port.ts";
 import { certificateKind } from "../../../kubernetes/cert-manager.ts";
-import { externalSecretKind, secretNameOf } from "../../../kubernetes/external-secrets.ts";
+import { externalSecretKind, fillsSecret, secretNameOf } from "../../../kubernetes/external-secrets.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";
 import { workloads } from "../../cluster/workloads/workloads.ts";
@@ -25,7 +25,7 @@ interface Rotation {
 export function rotationOf(secret: ObjectRef, around: readonly Live[]): Rotation | Refusal {
   const { name, cluster } = secret;
   const externals = around.filter(
-    ({ ref, object }) => ref.kind.kind === "ExternalSecret" && secretNameOf(object) === name,
+    ({ ref, object }) => ref.kind.kind === "ExternalSecret" && fillsSecret(object) && secretNameOf(object) === name,
   );
   const certificates = around.filter(({ object }) => textAt(object, "spec", "secretName") === name);
   const holders = new Map(around.filter(({ ref }) => isRollout(ref)).map((one) => [one, holderOf(one, around)]));

@@ -3,7 +3,14 @@ import { numberAt, textAt } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import { formatKubectlAge } from "../../../core/time/duration.ts";
 import { statusTime } from "../../../kubernetes/cert-manager.ts";
-import { externalSecretKind, isSynced, secretNameOf, syncProblem } from "../../../kubernetes/external-secrets.ts";
+import {
+  externalSecretKind,
+  fillsSecret,
+  formatTarget,
+  isSynced,
+  secretNameOf,
+  syncProblem,
+} from "../../../kubernetes/external-secrets.ts";
 import { type ListingContext, listReadable } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { createdAt } from "../../../kubernetes/writers.ts";
@@ -39,7 +46,11 @@ export async function readSecretInfos(here: ListingContext, only: string | null)
   }
   for (const external of externals.items) {
     const name = secretNameOf(external.object);
-    const key = shortName({ ...external.ref, name });
+    // A ConfigMap may have the name of a Secret, and is not that Secret.
+    const key = shortName({
+      ...external.ref,
+      name: fillsSecret(external.object) ? name : formatTarget(external.object),
+    });
     const known = all.get(key);
     if (known === undefined ? only !== null : isFailing(known)) continue;
     all.set(key, { ref: external.ref, name, created: null, written: null, ...known, external });
@@ -51,6 +62,7 @@ export const isFailing = ({ external }: SecretInfo): boolean => external !== nul
 
 export function formatSyncState({ object }: Live, now: number): string {
   const store = textAt(object, "spec", "secretStoreRef", "name") || "its store";
-  if (!isSynced(object)) return `not synced from ${store}: ${syncProblem(object)}`;
-  return `synced from ${store} ${formatKubectlAge(now - (statusTime(object, "refreshTime") ?? now))} ago`;
+  const other = fillsSecret(object) ? "" : `${formatTarget(object)} is `;
+  if (!isSynced(object)) return `${other}not synced from ${store}: ${syncProblem(object)}`;
+  return `${other}synced from ${store} ${formatKubectlAge(now - (statusTime(object, "refreshTime") ?? now))} ago`;
 }
