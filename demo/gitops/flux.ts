@@ -8,7 +8,7 @@ import { type Remotes, remotes as sampleRemotes } from "./flux-seed.ts";
 
 const group = "kustomize.toolkit.fluxcd.io";
 
-export const sourcesPath = (namespace: string, kind: string): string =>
+const sourcesPath = (namespace: string, kind: string): string =>
   `/apis/source.toolkit.fluxcd.io/v1/namespaces/${namespace}/${kind.toLowerCase().replace(/y$/, "ie")}s`;
 
 export const itemsAt = async (world: GitOpsContext, path: string): Promise<readonly JsonObject[]> =>

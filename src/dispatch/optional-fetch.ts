@@ -32,10 +32,13 @@ export async function planWithOptionalFetch(deps: Deps, ports: Ports, planning: 
     preparePlan(deps, ports, { ...input, commandContext: { ...commandContext, withoutFetch } });
   const decision = await decide(deps, plan, planning);
   if (isRefusal(decision)) return decision;
-  if (decision.kind === "deny")
-    return without(`A fetch reaches the source and all of its apps, and that is not allowed: ${decision.reason}`);
+  const [fetch] = objectChanges(plan.changes);
+  const reach = fetch?.deploys?.some(({ isRemote }) => isRemote)
+    ? "A fetch also reaches apps that you can't list or that deploy to other clusters"
+    : "A fetch reaches the source and all of its apps";
+  if (decision.kind === "deny") return without(`${reach}, and that is not allowed: ${decision.reason}`);
   if (isStep !== true || decision.kind === "allow") return plan;
-  const plain = await without("A fetch reaches the source and all of its apps, and that needs more approvals.");
+  const plain = await without(`${reach}, and that needs more approvals.`);
   const needed = isRefusal(plain) ? plain : await decide(deps, plain, planning);
   if (isRefusal(needed)) return needed;
   return needed.kind === "approvals" && isEnough(needed.requirement, decision) ? plan : plain;

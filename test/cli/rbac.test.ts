@@ -75,6 +75,7 @@ test("with constrained impersonation the bot acts in people's names for their re
       "impersonate-on:user-info:patch kustomizations",
       "impersonate-on:user-info:patch virtualservices",
       "impersonate-on:user-info:create backups",
+      "impersonate-on:user-info:patch buckets,gitrepositories,helmcharts,helmrepositories,ocirepositories",
       "impersonate-on:user-info:patch scheduledsparkapplications",
       "impersonate-on:user-info:create,impersonate-on:user-info:delete,impersonate-on:user-info:patch sparkapplications",
       "impersonate-on:user-info:create backups",

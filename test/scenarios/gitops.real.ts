@@ -46,6 +46,9 @@ test("Argo CD's and Flux's real schemas take each write, and the API server sees
     await filesOfModule("gitops", "github.com/fluxcd/kustomize-controller", [
       "config/crd/bases/kustomize.toolkit.fluxcd.io_kustomizations.yaml",
     ]),
+    await filesOfModule("flux", "github.com/fluxcd/source-controller", [
+      "config/crd/bases/source.toolkit.fluxcd.io_gitrepositories.yaml",
+    ]),
   ].join("---\n");
   await send(crds, "apply", "--server-side");
   await send(crds, "wait", "--for=condition=Established");
@@ -83,7 +86,7 @@ test("Argo CD's and Flux's real schemas take each write, and the API server sees
     admin("-n", kind === "Deployment" ? "marketing" : "argocd", "get", kind, "website", "-o", "json"),
   );
 
-  const writes = await until({ what: "four writes in the cluster's audit log", withinMs: 10_000 }, async () => {
+  const writes = await until({ what: "five writes in the cluster's audit log", withinMs: 10_000 }, async () => {
     const found = (await cluster.auditEvents()).filter(
       ({ user, verb, requestURI, responseStatus }) =>
         user.username.endsWith(":argocd:bot") &&
@@ -91,11 +94,11 @@ test("Argo CD's and Flux's real schemas take each write, and the API server sees
         !requestURI.includes("dryRun") &&
         responseStatus?.code === 200,
     );
-    return found.length >= 4 ? found : undefined;
+    return found.length >= 5 ? found : undefined;
   });
   assert.deepEqual(
     writes.map((one) => one.impersonatedUser?.username),
-    Array(4).fill("oidc:ana@acme.example"),
+    Array(5).fill("oidc:ana@acme.example"),
   );
   assert.deepEqual(errors, []);
 });

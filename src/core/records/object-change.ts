@@ -21,7 +21,7 @@ export interface ObjectChange {
   readonly bound?: Bound;
   /** An annotation that others write too. The approval holds whatever value the call replaces there. */
   readonly overwrites?: string;
-  /** The plan's next change is sent only after this judge, one of src/kubernetes/judges/, has seen this one succeed. */
+  /** The plan's next change is sent only after this judge has seen this one succeed. Only `flux-fetch` is known. */
   readonly awaits?: { readonly judge: string; readonly expected: JsonObject };
   /** The live object, without status, managedFields and version fields; null before a creation. */
   readonly before: KubeObject | null;

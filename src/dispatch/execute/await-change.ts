@@ -8,13 +8,13 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { formatDuration, minuteMs } from "../../core/time/duration.ts";
 import type { JobStatus } from "../../kubernetes/job-status.ts";
-import { judges } from "../../kubernetes/judges/index.ts";
+import { fluxFetch } from "../../kubernetes/judges/flux.ts";
 import type { ApplyOutcome, ExecutionContext } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 import { leaseMs } from "./context.ts";
 import type { MustLeave } from "./shutdown.ts";
 
-/** Twice the default timeout of a Flux source. The request keeps its locks meanwhile. */
+/** Twice the default timeout of a Flux source, for each change. The request keeps its locks meanwhile. */
 const withinMs = 2 * minuteMs;
 const everyMs = 500;
 
@@ -27,7 +27,8 @@ export async function awaitChangeBefore(
   const change = request.plan.changes[index - 1];
   if (change?.kind !== "object" || change.awaits === undefined) return null;
   const { deps } = acting;
-  const until = deps.clock.now() + withinMs;
+  // From the start, so that a restart does not begin the wait again.
+  const until = (request.execution?.startedAt ?? 0) + index * withinMs;
   for (let renewAt = 0; !mustLeave(); await deps.clock.wait(everyMs)) {
     if (deps.clock.now() >= renewAt) {
       const says = `waiting for ${fullName(change.object)}`;
@@ -39,7 +40,7 @@ export async function awaitChangeBefore(
     if (kind === "succeeded") return null;
     if (kind === "failed") return { kind: "stopped", outcome: "failed", says };
     if (deps.clock.now() >= until) {
-      const late = `${says} The bot waited for ${formatDuration(withinMs)}. The controller may still act on it.`;
+      const late = `${says} The bot waits ${formatDuration(index * withinMs)} for that. The controller may still act on it.`;
       return { kind: "stopped", outcome: "failed", says: late };
     }
   }
@@ -50,13 +51,13 @@ async function look(
   { clusters }: ExecutionContext,
   { object: ref, awaits }: ObjectChange,
 ): Promise<Pick<JobStatus, "kind" | "says">> {
-  const [cluster, judge] = [clusters.get(ref.cluster), judges.find(({ name }) => name === awaits?.judge)];
-  if (cluster === null || judge === undefined || awaits === undefined)
+  const cluster = clusters.get(ref.cluster);
+  if (cluster === null || awaits?.judge !== fluxFetch.name)
     return { kind: "failed", says: `This bot can't check ${fullName(ref)}.` };
   const object = await cluster.readToWrite(ref);
   if (isRefusal(object))
     return { kind: object.code === "cluster-unreachable" ? "running" : "failed", says: object.message };
   if (object === null || textAt(object, "metadata", "uid") !== ref.uid)
     return { kind: "failed", says: `${fullName(ref)} was deleted.` };
-  return judge.read(object, awaits.expected);
+  return fluxFetch.read(object, awaits.expected);
 }

@@ -67,7 +67,7 @@ function inputsOf(object: JsonObject): readonly FluxName[] {
 
 const keyOf = (object: JsonObject): string => formatFluxName(fluxNameOf(object));
 
-export const isFluxApp = ({ kind }: JsonObject): boolean => kind === "Kustomization" || kind === "HelmRelease";
+const isFluxApp = ({ kind }: JsonObject): boolean => kind === "Kustomization" || kind === "HelmRelease";
 
 /** Those of `all` that act on a new revision of these sources, also through a chart or a repository that includes one. */
 export function appsFedBy(sources: readonly JsonObject[], all: readonly JsonObject[]): readonly JsonObject[] {

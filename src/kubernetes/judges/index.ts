@@ -1,7 +1,7 @@
 // Lists the status readers (judges) that can verify a goal of kind `status`.
 
 import { argoRollout } from "./argo-rollout.ts";
-import { fluxFetch, fluxSync } from "./flux.ts";
+import { fluxSync } from "./flux.ts";
 import { argoSync } from "./gitops.ts";
 import { helmReleaseJudge } from "./helm-release.ts";
 import type { Judge } from "./judge.ts";
@@ -12,7 +12,6 @@ import { sparkJudge } from "./spark.ts";
 export const judges: readonly Judge[] = [
   argoRollout,
   argoSync,
-  fluxFetch,
   fluxSync,
   renewed,
   refreshed,
