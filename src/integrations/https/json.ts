@@ -42,6 +42,8 @@ export type JsonAnswer =
 
 const timeoutMs = 8_000;
 const maxBytes = 4_000_000;
+const askForLess =
+  "Nothing was done. The bot reads no more than that, so ask for less, such as a shorter time or fewer things, or tell whoever runs it.";
 
 export interface JsonRequest {
   readonly method: CallOptions["method"];
@@ -179,11 +181,8 @@ export class JsonApi {
 
   unreachable(why: string): Refusal {
     const { system } = this.#settings;
-    return refuse(
-      "target-unreachable",
-      `${system} cannot be asked: ${why}.`,
-      "Nothing was done. Try again in a moment.",
-    );
+    const hint = why.includes(tooLarge) ? askForLess : "Nothing was done. Try again in a moment.";
+    return refuse("target-unreachable", `${system} cannot be asked: ${why}.`, hint);
   }
 
   says(why: string): Refusal {
@@ -210,8 +209,7 @@ export class JsonApi {
   /** Callers that asked for many things ask for fewer after `tooLarge`. That helps with values, not with depth. */
   #overLimit({ problem, limit }: JsonProblem): JsonAnswer {
     const why = limit === "values" ? `${tooLarge} the bot reads: it ${problem}` : `its answer ${problem}`;
-    const hint = "Nothing was done. Ask for less, or tell whoever runs it.";
-    return { kind: "refused", refusal: { ...this.unreachable(why), hint }, why };
+    return { kind: "refused", refusal: { ...this.unreachable(why), hint: askForLess }, why };
   }
 
   #refusalOf({ status, retryAfter, says }: { status: number; retryAfter: string; says: string }) {

@@ -68,6 +68,17 @@ for (const [scheme, what, kind] of [
     assert.deepEqual(await call(url, { ...how, method: "POST" }), { kind, why: "it did not answer in time" });
   });
 
+test("an answer above the size limit names the limit and what to do, and does not advise trying again", async (t) => {
+  const server = createServer((_request, response) => response.end("x".repeat(4_000_001)));
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  t.after(() => server.close());
+  const base = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const api = new JsonApi({ system: "It", base, headers: {}, privateAddresses: true });
+  const said = JSON.stringify(await api.read("/"));
+  assert.match(said, /its answer is larger than 4000000 bytes.*ask for less/);
+  assert.doesNotMatch(said, /Try again/);
+});
+
 test("an answer beyond the limits of JSON is refused with its cause, but a write that was done stays done", async (t) => {
   const texts: Record<string, string> = { "/deep": "[".repeat(201), "/many": `[${"0,".repeat(1_000_000)}0]` };
   const server = createServer(({ url = "" }, response) => response.end(texts[url] ?? `text ${"[".repeat(300)}`));
