@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import fc from "fast-check";
+import { recentRange } from "../../src/commands/cluster/logs/search-logs.ts";
 import type { LogSearch, LogSearchQuery, LogSearchResult } from "../../src/core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
@@ -97,8 +98,36 @@ export function logSearchContract(name: string, open: (t: TestContext) => Promis
           { text: "panic", fromMs: twenty },
         ].map(count),
       ),
-      [2, 0, 90, 134, 88, 62, 0, 40],
+      [2, 0, 91, 137, 88, 62, 0, 40],
     );
+  });
+
+  test(`${name}: a text is found inside a word, and a level in the text of a line that has no level field`, async (t) => {
+    const { logs, untilMs } = await open(t);
+    const texts = async (more: Partial<LogSearchQuery>) =>
+      given(await logs.lines(inShop(untilMs, more), 900)).map(({ text }) => text.slice(0, 12));
+    const expected: readonly (readonly [Partial<LogSearchQuery>, readonly string[]])[] = [
+      [{ text: "nullpointer" }, ["java.lang.Nu"]],
+      [{ text: "redis" }, ['{"level":"wa']],
+      [{ text: ".total(Cart" }, ["\tat com.acme"]],
+      [{ text: "cart", level: "error" }, ["12:00:01.337"]],
+      [{ text: "redis", level: "error" }, []],
+      [{ text: "products", level: "warn" }, ["WARNING:inde"]],
+      [{ namespace: "kube-system", level: "error" }, ["E0105 12:00:"]],
+    ];
+    for (const [more, found] of expected) assert.deepEqual(await texts(more), found, JSON.stringify(more));
+  });
+
+  test(`${name}: the minute before a search is not counted`, async (t) => {
+    const { logs, untilMs } = await open(t);
+    const sought = inShop(untilMs, { text: "panic", ...recentRange(5 * 60_000, untilMs) });
+    const minutes = given(await logs.perMinute(sought));
+    const written = sampleLines(untilMs).filter(({ atMs, text }) => atMs >= sought.fromMs && text.includes("panic"));
+    assert.equal(
+      minutes.reduce((sum, one) => sum + one, 0),
+      written.length,
+    );
+    assert.equal(Math.max(...minutes), 2);
   });
 
   test(`${name}: lines are counted by the minute, also where there are none`, async (t) => {

@@ -3,10 +3,14 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { LogSearch, LogSearchQuery } from "../../src/core/ports/log-search.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { sourceOf } from "../../src/integrations/elasticsearch/fake.ts";
-import type { Document, Mapping } from "../../src/integrations/elasticsearch/fake-query.ts";
+import type { Index } from "../../src/integrations/elasticsearch/fake-index.ts";
+import { shippers } from "../../src/integrations/elasticsearch/fake-shippers.ts";
 import { podsOf } from "../../src/kubernetes/pod-names.ts";
 import { kind } from "../dispatch/clusters.ts";
+
+type Mapping = Index["mapping"];
+/** Opens a search over these indexes and no others. */
+export type OpenIndexes = (t: TestContext, indexes: readonly Index[], settings?: object) => Promise<LogSearch>;
 
 const untilMs = Date.UTC(2026, 0, 5);
 
@@ -21,20 +25,18 @@ const places = [
 ] as const;
 
 /** One line of each place in each mapping, the oldest first. */
-export function documentsIn(mappings: readonly Mapping[]): readonly Document[] {
-  return mappings
-    .flatMap((mapping) => places.map((place) => ({ mapping, place })))
-    .map(({ mapping, place }, index) => {
-      const [namespace, pod, cluster] = place;
-      const line = {
-        atMs: untilMs - 60_000 + index,
-        namespace,
-        pod,
-        level: "ERROR",
-        text: `${place.join(" ")} ${mapping}`,
-      };
-      return { mapping, source: { ...sourceOf(line), cluster } };
-    });
+function indexesIn(mappings: readonly Mapping[]): readonly Index[] {
+  return mappings.map((mapping, number) => ({
+    name: mapping,
+    mapping,
+    documents: places.map(([namespace, pod, cluster], index) =>
+      shippers.filebeat({
+        atMs: untilMs - 60_000 + number * places.length + index,
+        ...{ namespace, pod, cluster, level: "ERROR" },
+        text: `${namespace} ${pod} ${cluster} ${mapping}`,
+      }),
+    ),
+  }));
 }
 
 const db = podsOf({ kind: kind("statefulsets", "apps", { kind: "StatefulSet" }), name: "db" });
@@ -48,10 +50,7 @@ const searches: readonly (readonly [Partial<LogSearchQuery>, readonly string[]])
   [{ namespace: "hr" }, []],
 ];
 
-export function mixedMappingsContract(
-  name: string,
-  open: (t: TestContext, mappings: readonly Mapping[]) => Promise<LogSearch>,
-): void {
+export function mixedMappingsContract(name: string, open: OpenIndexes): void {
   const search = async (logs: LogSearch, more: Partial<LogSearchQuery>, maxLines = 50) => {
     const sought = {
       text: "",
@@ -77,7 +76,7 @@ export function mixedMappingsContract(
 
   test(`Guarantee (input): Searching a log index that has no template returns every matching line, and neither shows nor counts any other: ${name}`, async (t) => {
     const mappings = ["keyword", "dynamic"] as const;
-    const logs = await open(t, mappings);
+    const logs = await open(t, indexesIn(mappings));
     for (const [more, texts] of searches)
       assert.deepEqual(await search(logs, more), {
         texts: inEach(texts, mappings),
@@ -88,11 +87,13 @@ export function mixedMappingsContract(
 
   test(`${name}: an index that has names only as text gives its own lines, and is not counted`, async (t) => {
     const mappings = ["keyword", "dynamic", "text"] as const;
-    const logs = await open(t, mappings);
+    const logs = await open(t, indexesIn(mappings));
     for (const [more, texts] of searches) {
       const found = await search(logs, more);
-      assert.deepEqual([found.texts, found.count], [inEach(texts, mappings), 2 * texts.length]);
-      assert.match(found.warnings.join(), /Some lines were left out.*The count may be too low/);
+      // With a level, the bot reads and counts the lines itself.
+      const isRead = more.level !== undefined;
+      assert.deepEqual([found.texts, found.count], [inEach(texts, mappings), (isRead ? 3 : 2) * texts.length]);
+      assert.match(found.warnings.join(), isRead ? /^$/ : /Some lines were left out.*The count may be too low/);
     }
     assert.deepEqual((await search(logs, { namespace: "team" }, 1)).texts, ["team db-0 eu text"]);
   });

@@ -109,9 +109,14 @@ export function traceSearchContract(name: string, open: (t: TestContext) => Prom
     assert.deepEqual(await find(["staging"]), [0, []]);
   });
 
-  test(`${name}: its services are known`, async (t) => {
-    const { traces } = await open(t);
-    assert.deepEqual(await traces.services(), ["checkout", "payments", "postgres", "search"]);
+  test(`${name}: its services are known, also one whose last trace is hours old`, async (t) => {
+    const { traces, untilMs } = await open(t);
+    assert.deepEqual(await traces.services({ fromMs: untilMs - 6 * 3_600_000, untilMs }), [
+      "checkout",
+      "payments",
+      "postgres",
+      "search",
+    ]);
   });
 }
 

@@ -1,11 +1,13 @@
 // Tests that each trace system's partial results are reported, and that links use its public address.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { tracesMessage } from "../../src/commands/cluster/logs/trace-answer.ts";
 import type { TraceSearchQuery } from "../../src/core/ports/trace-search.ts";
 import { jaeger } from "../../src/integrations/jaeger/index.ts";
 import { tempo } from "../../src/integrations/tempo/index.ts";
 import { system as tempoSystem } from "../../src/integrations/tempo/system.ts";
 import { zipkin } from "../../src/integrations/zipkin/index.ts";
+import { plainTextOf } from "../commands/make.ts";
 import { openedOn, refused } from "../contracts/systems.ts";
 import { given } from "../contracts/trace-search.ts";
 import { portOf, serveFake } from "../support/serve-fake.ts";
@@ -73,4 +75,27 @@ test("Tempo's traces open in the Grafana that is configured, and without one the
   };
   assert.deepEqual(trace.queries[0]?.datasource, { type: "tempo", uid: "traces-1" });
   assert.match(trace.queries[0]?.query ?? "", /^[0-9a-f]+$/);
+});
+
+/** Jaeger before 2.19 does not read `query.attributes`. The sample has one trace of checkout every two minutes. */
+async function oldJaeger(t: TestContext, maxTraces: number) {
+  const fake = await jaeger.fakeSystem();
+  const answer: typeof fake.answer = (call) => {
+    call.query.delete("query.attributes");
+    if (Number(call.query.get("query.num_traces")) > maxTraces) return { status: 200, text: "x".repeat(4_000_001) };
+    return fake.answer({ ...call, trouble: { fromMs: untilMs - 10 * 3_600_000, untilMs: untilMs - 9 * 3_600_000 } });
+  };
+  const { traces } = (await openedOn(t, { ...jaeger, fakeSystem: async () => ({ ...fake, answer }) })).instance;
+  const day = { ...sought, fromMs: untilMs - 24 * 3_600_000 };
+  const found = given(await (traces ?? assert.fail()).find(day, 5));
+  return plainTextOf(tracesMessage({ ...found, sought: day, server: "Jaeger" }));
+}
+
+test("Jaeger before 2.19: failed traces are found among many newer ones", async (t) => {
+  assert.match(await oldJaeger(t, 1_000), /\b15 failed/);
+});
+
+test("Jaeger before 2.19: where not all traces can be read, the answer does not say that none failed", async (t) => {
+  const answer = await oldJaeger(t, 200);
+  assert.match(answer, /none failed of the newest traces[\s\S]*only the newest were looked at/);
 });

@@ -1,16 +1,15 @@
 // Checks that an outside system's data can be told apart by cluster.
 import { defaultLabel, labelValues, mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { emptyLogQuery } from "../../integrations/system/log-search.ts";
 import type { OpenedInstance } from "../../integrations/system/open.ts";
 import type { ListedSystem } from "../../integrations/system/over-nats.ts";
 import { takesClusterLabel } from "../../integrations/system/section.ts";
-import { type Finding, fail, warn } from "./finding.ts";
+import { type Finding, warn } from "./finding.ts";
 
 /** null when the configuration fits what the server holds. */
 export async function checkClusterLabel(system: ListedSystem, opened: OpenedInstance): Promise<Finding | null> {
   if (!takesClusterLabel(system)) return null;
-  const { called, title, clusterScope: scope, logs, port } = opened;
+  const { called, title, clusterScope: scope, port } = opened;
   const view = viewOf(scope, null);
   if (mixedWarning(title, view) !== null)
     return warn(
@@ -18,13 +17,15 @@ export async function checkClusterLabel(system: ListedSystem, opened: OpenedInst
       `It may hold data of ${scope.clusters.join(", ")}, and has no clusterLabel to tell them apart.`,
       "Set clusterLabel to the label that names the cluster. If it serves one cluster, name that in clusters.",
     );
-  const lines = view.matcher === null ? null : await logs?.lines({ ...emptyLogQuery, cluster: view.matcher }, 1);
-  if (isRefusal(lines)) return fail(called, lines.message, lines.hint);
   const values = await system.labelValues?.(port, scope.label ?? defaultLabel);
-  return values === undefined || isRefusal(values) ? null : checkValues(opened, values);
+  return values === undefined || isRefusal(values) ? null : checkLabelValues(opened, values);
 }
 
-function checkValues({ called, clusterScope: scope }: OpenedInstance, values: readonly string[]): Finding | null {
+/** `values`: those that its recent data has for the cluster label. */
+export function checkLabelValues(
+  { called, system, clusterScope: scope }: OpenedInstance,
+  values: readonly string[],
+): Finding | null {
   const seen = values.slice(0, 10).join(", ");
   if (scope.label === null) {
     const saw = `Its label ${defaultLabel} has several values (${seen}), and queries mix them.`;
@@ -36,7 +37,7 @@ function checkValues({ called, clusterScope: scope }: OpenedInstance, values: re
     called,
     `Its label ${scope.label} has no value for ${missing.join(", ")}, so queries about that find nothing.`,
     values.length === 0
-      ? "Remove clusterLabel or correct it. A Prometheus does not match queries against its own external labels."
+      ? `Remove clusterLabel or correct it.${system === "prometheus" ? " A Prometheus does not match queries against its own external labels." : ""}`
       : `Add the right value to clusterAliases. It has: ${seen}.`,
   );
 }

@@ -13,12 +13,13 @@ import type { ListedSystem } from "../../integrations/system/over-nats.ts";
 import { checkClusterLabel } from "./cluster-labels.ts";
 import { type Check, type CheckContext, type Finding, fail, ok, warn } from "./finding.ts";
 import { proxyHint } from "./proxy.ts";
+import { checkSource } from "./sources.ts";
 
 export const checkSystems: Check = async ({ config, secrets }) => {
   const configured = systems.flatMap((system) => configuredOf(system, config).map((one) => ({ system, one })));
   const found = await Promise.all(configured.map(({ system, one }) => checkInstance(system, one, secrets)));
   const used = new Set(configured.map(({ system }) => system));
-  return [...found, ...[...used].flatMap((system) => missingRuleFindings(system, config.policy.rules))];
+  return [...found.flat(), ...[...used].flatMap((system) => missingRuleFindings(system, config.policy.rules))];
 };
 
 /** Nobody can use a system that no rule names. Suggests the missing rules, ready to copy. */
@@ -68,23 +69,27 @@ async function checkInstance(
   system: ListedSystem,
   configured: Configured<unknown>,
   { named = () => undefined }: CheckContext["secrets"],
-): Promise<Finding> {
+): Promise<readonly Finding[]> {
   const what = configured.called;
   try {
     const opened = openInstance(system, configured, named);
-    if (!opened.isExamined) return ok(what, "It is configured, and not checked: it has no checkPath.");
+    if (!opened.isExamined) return [ok(what, "It is configured, and not checked: it has no checkPath.")];
     const wrong = await opened.examine().finally(opened.close);
-    if (wrong !== null) return fail(what, wrong.message, fixOf(wrong, configured));
+    if (wrong !== null) return [fail(what, wrong.message, fixOf(wrong, configured))];
     const problem = (await checkOnCallMapping(opened)) ?? (await checkClusterLabel(system, opened));
-    return problem ?? ok(what, "It answers and takes the credential.");
+    const source = await checkSource(system, opened, systemClock.now());
+    const found = [source, problem].flatMap((one) => (one === null || one.level === "ok" ? [] : [one]));
+    return found.length > 0 ? found : [source ?? ok(what, "It answers and takes the credential.")];
   } catch (error) {
     const fix = "Set what it names and see that its files can be read; the bot does not start without them.";
-    return fail(what, errorMessage(error), fix);
+    return [fail(what, errorMessage(error), fix)];
   }
 }
 
 /** The proxy matters only where no answer came. */
 function fixOf({ message, hint }: Refusal, { url, auth, privateAddresses }: Configured<unknown>): string {
+  if (/is not understood|has no \/api|address has no API|with a redirect|no handler found/.test(message))
+    return "Check url. It must have the path under which the server's API lies, if any, and no part of the API's own paths.";
   const address = (message.includes("its token endpoint") ? auth?.oauth2?.tokenUrl : undefined) ?? url;
   const isUnanswered = address.startsWith("http") && /the proxy \S+ of|answer in time|is unreachable/.test(message);
   return (isUnanswered ? proxyHint(address, privateAddresses) : null) ?? hint;

@@ -52,7 +52,8 @@ export const traces = defineRead({
     const server = traceServerFor(systems, args);
     if (isRefusal(server)) return server;
     const { operation = null, namespace = null, since: time = defaultSinceMs } = args;
-    const service = namespace === null ? await serviceNamed(server, args.service) : args.service;
+    const range = { fromMs: requestedAt - time, untilMs: requestedAt };
+    const service = namespace === null ? await serviceNamed(server, args.service, range) : args.service;
     if (isRefusal(service)) return service;
     const view = viewOf(server.clusterScope, args.cluster ?? null);
     const refused = namespace === null ? null : await checkLogAccess(clusters, view, { person, namespace });
@@ -62,8 +63,7 @@ export const traces = defineRead({
       operation,
       namespace,
       cluster: view.matcher,
-      fromMs: requestedAt - time,
-      untilMs: requestedAt,
+      ...range,
     };
     const found = await waitingFor(server.title, server.traces.find(sought, maxRows));
     if (isRefusal(found)) return found;
@@ -74,8 +74,12 @@ export const traces = defineRead({
 });
 
 /** Call it only for a person who may see all traces, because the refusal reveals service names. */
-async function serviceNamed({ traces: kept, title }: TraceServer, typed: string): Promise<string | Refusal> {
-  const known = await waitingFor(title, kept.services());
+async function serviceNamed(
+  { traces: kept, title }: TraceServer,
+  typed: string,
+  range: { readonly fromMs: number; readonly untilMs: number },
+): Promise<string | Refusal> {
+  const known = await waitingFor(title, kept.services(range));
   if (isRefusal(known)) return known;
   const same = known.find((name) => name === typed) ?? known.find((name) => name.toLowerCase() === typed.toLowerCase());
   if (same !== undefined) return same;
@@ -88,8 +92,8 @@ async function serviceNamed({ traces: kept, title }: TraceServer, typed: string)
     near.length > 0
       ? `Type ${orCommands(commands)}.`
       : some === ""
-        ? "It has no traces of any service yet."
-        : `It knows for example: ${some}.`,
+        ? "It has no traces of any service in that time. Look further back with --since."
+        : `It knows for example: ${some}. For a service that has been down, look further back with --since.`,
   );
 }
 

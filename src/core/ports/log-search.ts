@@ -6,7 +6,7 @@ export const logLevels = ["error", "warn", "info"] as const;
 export type LogLevel = (typeof logLevels)[number];
 
 export interface LogSearchQuery {
-  /** A phrase, matched case-insensitively. "" matches every line. It is never read as a query. */
+  /** A part of a line, matched case-insensitively as by `grep -iF`. "" matches every line. It is never read as a query. */
   readonly text: string;
   /** This level or a more severe one. */
   readonly level: LogLevel | null;
@@ -39,6 +39,8 @@ export interface LogPattern {
 export interface LogSearchResult<Of> {
   readonly found: Of;
   readonly warnings: readonly string[];
+  /** What the server's way of searching can miss, although nothing went wrong. */
+  readonly notes?: readonly string[];
 }
 
 /**

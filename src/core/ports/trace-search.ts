@@ -51,7 +51,8 @@ export interface FoundTraces {
 
 /** Each method refuses if the server does not answer or rejects the query. An empty result is not a refusal. */
 export interface TraceSearch {
-  services(): Promise<readonly string[] | Refusal>;
+  /** With a range, at least those that have traces in it. Without one, some servers list only those of the last minutes. */
+  services(range?: Pick<TraceSearchQuery, "fromMs" | "untilMs">): Promise<readonly string[] | Refusal>;
   /** Returns at most `limit` failed and `limit` slow traces. */
   find(query: TraceSearchQuery, limit: number): Promise<FoundTraces | Refusal>;
 }

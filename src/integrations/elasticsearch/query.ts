@@ -1,9 +1,9 @@
-// Builds the Elasticsearch query for a log search.
+// Builds the Elasticsearch query for the lines of a time, a namespace, a cluster and some pods.
 // Source: elastic.co/docs/reference/query-languages/querydsl; OpenSearch has the same.
 import type { JsonObject } from "../../core/json/json.ts";
 import type { LogSearchQuery } from "../../core/ports/log-search.ts";
-import type { Fields } from "../system/log-fields.ts";
-import { levelKeywords } from "../system/log-search.ts";
+import { baseField } from "./document.ts";
+import type { Layout } from "./layouts.ts";
 
 /**
  * One field can be mapped in three ways under one index pattern: as keyword, as text with a `.keyword` beside it (an index
@@ -16,9 +16,9 @@ interface Condition {
   readonly inText: JsonObject;
 }
 
-export const baseField = (field: string): string => field.replace(/\.keyword$/, "");
+export const exists = (field: string): JsonObject => ({ exists: { field } });
 
-const anyOf = (should: readonly JsonObject[]): JsonObject => ({ bool: { should, minimum_should_match: 1 } });
+export const anyOf = (should: readonly JsonObject[]): JsonObject => ({ bool: { should, minimum_should_match: 1 } });
 
 /** `words`: the prefixes of the matching values. */
 function conditionOn(field: string, query: (field: string) => JsonObject, words: readonly string[]): Condition {
@@ -28,7 +28,7 @@ function conditionOn(field: string, query: (field: string) => JsonObject, words:
   const asText = anyOf(words.map((word) => ({ match: { [base]: { query: `${word}!`, operator: "and" } } })));
   return {
     exact: anyOf([query(keyword), { bool: { filter: [query(base)], must_not: [asText] } }]),
-    inText: { bool: { filter: [asText], must_not: [{ exists: { field: keyword } }] } },
+    inText: { bool: { filter: [asText], must_not: [exists(keyword)] } },
   };
 }
 
@@ -41,33 +41,39 @@ function podWords(pods: string): string {
   return (start === pods ? start : start.slice(0, start.lastIndexOf("-") + 1)).replaceAll("\\", "");
 }
 
-function conditionsOf({ namespace, pods, cluster }: LogSearchQuery, fields: Fields): readonly Condition[] {
+/** `pods` as names, where the server runs no patterns. */
+export type Scope = Omit<LogSearchQuery, "pods" | "text" | "level"> & {
+  readonly pods: string | readonly string[] | null;
+};
+
+function podCondition(field: string, pods: string | readonly string[]): Condition {
+  if (typeof pods === "string") return conditionOn(field, (name) => ({ regexp: { [name]: pods } }), [podWords(pods)]);
+  const exact = anyOf([baseField(field), `${baseField(field)}.keyword`].map((name) => ({ terms: { [name]: pods } })));
+  return { exact, inText: exact };
+}
+
+function conditionsOf({ namespace, pods, cluster }: Scope, layout: Layout): readonly Condition[] {
   return [
-    ...(namespace === null ? [] : [oneOf(fields.namespace, [namespace])]),
+    ...(namespace === null ? [] : [oneOf(layout.namespace, [namespace])]),
     ...(cluster === null ? [] : [oneOf(cluster.label, cluster.values)]),
-    ...(pods === null ? [] : [conditionOn(fields.pod, (name) => ({ regexp: { [name]: pods } }), [podWords(pods)])]),
+    ...(pods === null ? [] : [podCondition(layout.pod, pods)]),
   ];
 }
 
-/** Matches those results of `queryOf` that certainly belong to the scope. Only these are counted. */
-export function exactPlace(sought: LogSearchQuery, fields: Fields): JsonObject {
-  return { bool: { filter: conditionsOf(sought, fields).map(({ exact }) => exact) } };
+/** Matches those results of `queryOf` that certainly belong to the scope. Only these are counted by the server. */
+export function exactPlace(scope: Scope, layout: Layout): JsonObject {
+  return { bool: { filter: conditionsOf(scope, layout).map(({ exact }) => exact) } };
 }
 
-/** Typed text is only ever a phrase to match. Everything else is a filter, which the phrase cannot widen. */
-export function queryOf(sought: LogSearchQuery, fields: Fields, texts: readonly string[]): JsonObject {
-  const { text, level, fromMs, untilMs } = sought;
-  const words = level === null ? [] : levelKeywords(level);
-  const inTexts = { fields: texts, lenient: true };
-  const leveled: JsonObject =
-    fields.level === null
-      ? { multi_match: { ...inTexts, query: words.join(" "), operator: "or" } }
-      : { terms: { [baseField(fields.level)]: words } };
+/** Everything is a filter, so `more` cannot widen the scope. */
+export function queryOf(scope: Scope, layout: Layout, more: readonly JsonObject[] = []): JsonObject {
+  const { time, indexes, namespace, earlier, earlierTimes } = layout;
   const filter: readonly JsonObject[] = [
-    { range: { "@timestamp": { gte: fromMs, lt: untilMs, format: "epoch_millis" } } },
-    ...conditionsOf(sought, fields).map(({ exact, inText }) => anyOf([exact, inText])),
-    ...(words.length === 0 ? [] : [leveled]),
+    { range: { [time]: { gte: scope.fromMs, lt: scope.untilMs, format: "epoch_millis" } } },
+    ...(indexes === null ? [] : [{ terms: { _index: indexes } }]),
+    ...(earlier === null ? [] : [exists(namespace)]),
+    ...conditionsOf(scope, layout).map(({ exact, inText }) => anyOf([exact, inText])),
+    ...more,
   ];
-  const phrase = { multi_match: { ...inTexts, query: text.toWellFormed(), type: "phrase" } };
-  return { bool: { filter, must: text.trim() === "" ? [] : [phrase] } };
+  return { bool: { filter, must_not: [...(earlier ?? []), ...earlierTimes].map(exists) } };
 }

@@ -9,6 +9,7 @@ const maxLength = 300;
 const messagePaths = [
   ["error"],
   ["error", "message"],
+  ["error", "root_cause", 0, "reason"],
   ["error", "reason"],
   ["message"],
   ["detail"],

@@ -215,6 +215,12 @@ export class JsonApi {
   #refusalOf({ status, retryAfter, says }: { status: number; retryAfter: string; says: string }) {
     const no = (why: string) => ({ refusal: this.says(why), why, status, says });
     const away = (why: string) => ({ refusal: this.unreachable(why), why, status, says });
+    // Loki, Mimir, Cortex and Tempo say so when they get no X-Scope-OrgID (grafana/dskit, user/id.go).
+    if (/\bno org id\b/.test(says)) {
+      const refused = no("it wants a tenant");
+      const hint = "The admin of the bot names it in the configuration, as tenant.";
+      return { ...refused, refusal: { ...refused.refusal, hint } };
+    }
     if (status === 401) return no("it does not accept the bot's credential");
     if (status === 429 || (status === 403 && retryAfter !== ""))
       return away(`it is asked too often${retryAfter === "" ? "" : `, try again in ${retryAfter} s`}`);

@@ -15,7 +15,8 @@ function answer({ path, query }: FakeSystemCall): FakeSystemAnswer {
   if (path !== "/loki/api/v1/query_range") return { status: 404, text: "404 page not found" };
   const [start = 0, end = 0] = ["start", "end"].map((name) => Number(BigInt(query.get(name) ?? 0) / 1_000_000n));
   const asked = query.get("query") ?? "";
-  const [, by = "", counted] = /^sum(?: by \(([\w,]+)\) )?\(count_over_time\((.*) \[1m\]\)\)$/s.exec(asked) ?? [];
+  const [, by = "", counted] =
+    /^sum(?: by \(([\w,]+)\) )?\(count_over_time\((.*) \[1m\] offset 1ms\)\)$/s.exec(asked) ?? [];
   const fits = readQuery(counted ?? asked);
   if (typeof fits === "string") return { status: 400, text: fits };
   if (counted !== undefined) return succeeded({ resultType: "matrix", result: countsOf({ start, end }, fits, by) });
@@ -38,64 +39,82 @@ const succeeded = (data: unknown): FakeSystemAnswer => ({ status: 200, body: { s
 
 type Fits = (line: SampleLine) => boolean;
 
-/** Minutes without lines are missing. The last sample ends a moment before the minute after what is asked about. */
-function countsOf(
-  { start, end }: { readonly start: number; readonly end: number },
-  fits: Fits,
-  by: string,
-): readonly unknown[] {
+/**
+ * Minutes without lines are missing. The start is rounded down to the step and the end up
+ * (pkg/querier/queryrange/splitters.go, alignStartEnd).
+ */
+function countsOf(asked: { readonly start: number; readonly end: number }, fits: Fits, by: string): readonly unknown[] {
+  const [start, end] = [Math.floor(asked.start / minuteMs) * minuteMs, Math.ceil(asked.end / minuteMs) * minuteMs];
   const groupOf = (line: SampleLine) => Object.entries(labelsOf(line)).filter(([name]) => by.split(",").includes(name));
-  const groups = Map.groupBy(sampleLines(end - minuteMs + 1).filter(fits), (line) => JSON.stringify(groupOf(line)));
+  const groups = Map.groupBy(sampleLines(end).filter(fits), (line) => JSON.stringify(groupOf(line)));
   return [...groups].flatMap(([labels, lines]) => {
     const values: unknown[] = [];
     for (let at = start; at <= end; at += minuteMs) {
-      const { length } = lines.filter(({ atMs }) => atMs > at - minuteMs && atMs <= at);
+      const { length } = lines.filter(({ atMs }) => atMs >= at - minuteMs && atMs < at);
       if (length > 0) values.push([at / 1_000, String(length)]);
     }
     return values.length === 0 ? [] : [{ metric: Object.fromEntries(JSON.parse(labels) as string[][]), values }];
   });
 }
 
-const labelsOf = ({ namespace, pod, level }: SampleLine): Readonly<Record<string, string>> => ({
-  cluster: sampleCluster,
-  namespace,
-  pod,
-  detected_level: level,
-});
+type Labels = Readonly<Record<string, string>>;
+
+/** Loki knows no `panic` and no klog (pkg/distributor/field_detection.go, levelPatterns). */
+const levelInText = /(?<=^|[\s[({"=])(trace|debug|fatal|critical|error|err|warning|warn|info)(?=$|[\s[\](){}:,!"=])/;
+const normalized: Labels = { err: "error", warning: "warn" };
+
+function labelsOf({ namespace, pod, level, text }: SampleLine): Labels {
+  const found = level || (levelInText.exec(text.toLowerCase())?.[1] ?? "unknown");
+  return { cluster: sampleCluster, namespace, pod, detected_level: normalized[found] ?? found };
+}
 
 const string = String.raw`"(?:[^"\\\n]|\\.)*"`;
-const matcher = String.raw`(\w+)\s*(=~|=)\s*(${string})`;
+const matcher = String.raw`(\w+)\s*(=~|!~|!=|=)\s*(${string})`;
+/** Alternatives, each of which may be several matchers in brackets. */
+const alternative = String.raw`(?:${matcher}|\(${matcher}(?: and ${matcher})*\))`;
+
+/** Gives the line's labels after it, or null if it drops the line. */
+type Stage = (labels: Labels, text: string) => Labels | null;
 
 /** Returns a filter for lines, or the server's parse error. */
 function readQuery(query: string): Fits | string {
   const [selector = "", inner = ""] = new RegExp(`^\\{((?:${matcher},?)+)\\}`).exec(query) ?? [];
   if (selector === "") return "parse error at line 1, col 1: syntax error: unexpected IDENTIFIER";
-  const fits = [...inner.matchAll(new RegExp(matcher, "g"))].map(labelFits);
+  const stages = [labelStage([inner])];
   let at = selector.length;
   while (at < query.length) {
-    const stage = new RegExp(`\\s+(?:\\|~ (${string})|\\| ${matcher})`, "y");
+    const stage = new RegExp(`\\s+(?:(\\|~|\\| regexp) (${string})|\\| ${alternative}(?: or ${alternative})*)`, "y");
     stage.lastIndex = at;
     const found = stage.exec(query);
     if (found === null)
       return `parse error at line 1, col ${at + 1}: syntax error: unexpected ${query.slice(at, at + 9)}`;
-    const [whole, pattern, ...label] = found;
+    const [whole, kind, pattern] = found;
     at += whole.length;
-    fits.push(pattern === undefined ? labelFits(["", ...label]) : textFits(pattern));
+    const alternatives = whole.match(new RegExp(alternative, "g")) ?? [];
+    stages.push(pattern === undefined ? labelStage(alternatives) : textStage(pattern, kind === "|~"));
   }
-  return (line) => fits.every((one) => one(line));
+  return (line) =>
+    stages.reduce<Labels | null>((labels, stage) => labels && stage(labels, line.text), labelsOf(line)) !== null;
 }
 
-function textFits(written: string): Fits {
+/** A filter drops a line that does not match, and the parser `regexp` adds its named groups as labels. */
+function textStage(written: string, isFilter: boolean): Stage {
   const pattern = JSON.parse(written) as string;
-  const compiled = new RegExp(pattern.replace(/^\(\?i\)/, ""), pattern.startsWith("(?i)") ? "i" : "");
-  return ({ text }) => compiled.test(text);
+  const source = pattern.replace(/^\(\?i\)/, "").replace(/^\(\?P</, "(?<");
+  const compiled = new RegExp(source, pattern.startsWith("(?i)") ? "i" : "");
+  return (labels, text) => {
+    const found = compiled.exec(text);
+    return found === null && isFilter ? null : { ...labels, ...found?.groups };
+  };
 }
 
-function labelFits([, name = "", how = "", written = '""']: readonly (string | undefined)[]): Fits {
+function labelStage(alternatives: readonly string[]): Stage {
+  const tests = alternatives.map((one) => [...one.matchAll(new RegExp(matcher, "g"))].map(labelTest));
+  return (labels) => (tests.some((all) => all.every((fits) => fits(labels))) ? labels : null);
+}
+
+function labelTest([, name = "", how = "", written = '""']: readonly (string | undefined)[]) {
   const value = JSON.parse(written) as string;
-  const pattern = new RegExp(how === "=" ? /^$/ : `^(?:${value})$`);
-  return (line) => {
-    const given = labelsOf(line)[name] ?? "";
-    return how === "=" ? given === value : pattern.test(given);
-  };
+  const pattern = how.endsWith("~") ? new RegExp(`^(?:${value})$`) : null;
+  return ({ [name]: given = "" }: Labels): boolean => (pattern?.test(given) ?? given === value) !== how.startsWith("!");
 }

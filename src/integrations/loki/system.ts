@@ -8,7 +8,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { dayMs, hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
-import { type Fields, fields } from "../system/log-fields.ts";
+import { type Fields, fields, layoutsAmong, noLines } from "../system/log-fields.ts";
 import { type Origin, originFields, originOf } from "../system/log-origin.ts";
 import { type Logs, searchIn } from "../system/log-search.ts";
 import type { LogSystem } from "../system/log-system.ts";
@@ -38,21 +38,22 @@ function searching(api: JsonApi, tenant: string | undefined): LogSystem {
   const headers = tenant === undefined ? {} : { "x-scope-orgid": tenant };
   const read = async (path: string, query: Readonly<Record<string, string>> = {}): Promise<Json | Refusal> => {
     const answer = await api.read(`/loki/api/v1/${path}`, { query, headers });
-    return answer ?? api.unreachable("its answer is not understood");
+    return answer ?? api.says("its address has no API of Loki");
   };
   const range = (query: string, more: Readonly<Record<string, string>>) => read("query_range", { query, ...more });
   return {
     title: api.system,
-    async fieldNames() {
+    layoutsLastMs: 10 * minuteMs,
+    async layouts(named) {
       const labels = await read("labels", { since: `${dayMs / hourMs}h` });
       if (isRefusal(labels)) return labels;
-      const names = listAt(labels, "data").map(String);
-      if (names.includes("detected_level")) return names;
+      const known = new Set(listAt(labels, "data").map(String));
+      if (known.size === 0) return noLines(api.system);
       // From version 3 on it finds the level of each line by itself, and does not list that.
-      const build = await read("status/buildinfo");
-      return /^v?([3-9]|\d\d)\./.test(isRefusal(build) ? "" : textAt(build, "version"))
-        ? [...names, "detected_level"]
-        : names;
+      const build = known.has("detected_level") ? null : await read("status/buildinfo");
+      if (!isRefusal(build) && /^v?([3-9]|\d\d)\./.test(textAt(build, "version"))) known.add("detected_level");
+      const found = layoutsAmong(api.system, { known, are: "labels" }, named);
+      return isRefusal(found) ? found : { found, warnings: [] };
     },
     async lines(sought, found, max) {
       const { fromMs, untilMs } = sought;
@@ -70,12 +71,14 @@ function searching(api: JsonApi, tenant: string | undefined): LogSystem {
     },
     async perMinute(sought, found) {
       const by = originFields(sought, found);
-      const query = `sum${by.length === 0 ? "" : ` by (${by}) `}(count_over_time(${queryOf(sought, found)} [1m]))`;
+      const query = `sum${by.length === 0 ? "" : ` by (${by}) `}(count_over_time(${queryOf(sought, found)} [1m] offset 1ms))`;
       const answer = await range(query, { ...timesOf(sought), step: "60" });
       if (isRefusal(answer)) return answer;
       const groups = resultOf(answer, "matrix")?.map((series) => ({
         origins: [originOf((label) => textAt(series, "metric", label), found)],
-        counts: listAt(series, "values").map(countOf),
+        counts: listAt(series, "values")
+          .map(countOf)
+          .filter(([atMs]) => atMs > sought.fromMs - minuteMs && atMs < sought.untilMs),
       }));
       return groups === undefined ? api.unreachable("its answer is not understood") : kept(answer, groups);
     },
@@ -84,14 +87,18 @@ function searching(api: JsonApi, tenant: string | undefined): LogSystem {
   };
 }
 
-/** A sample counts the minute that ends with it, its end included: each is asked for a moment before the next minute begins. */
+/**
+ * Loki moves the samples to whole steps (pkg/querier/queryrange/splitters.go, alignStartEnd), so only those are asked
+ * for. A sample counts the minute before it; the query's offset leaves its very end to the next one.
+ */
 function timesOf({ fromMs, untilMs }: LogSearchQuery): Readonly<Record<string, string>> {
-  return { start: nanoseconds(fromMs + minuteMs - 1), end: nanoseconds(untilMs + minuteMs - 1) };
+  const [first, last] = [Math.floor(fromMs / minuteMs) + 1, Math.ceil(untilMs / minuteMs)];
+  return { start: nanoseconds(first * minuteMs), end: nanoseconds(last * minuteMs) };
 }
 
 function countOf(sample: Json): readonly [number, number] {
   const [second, count] = Array.isArray(sample) ? (sample as readonly Json[]) : [];
-  return [Math.round(Number(second) * 1_000) - minuteMs + 1, Number(count)];
+  return [Math.round(Number(second) * 1_000) - minuteMs, Number(count)];
 }
 
 /** Returns undefined if the result has another type. */

@@ -9,7 +9,24 @@ import type { LogSystem } from "./log-system.ts";
 
 interface Search {
   readonly sought: LogSearchQuery;
-  readonly fields: Fields;
+  readonly layouts: readonly Fields[];
+}
+
+/** Asks for each layout, and joins the answers. */
+async function inEach<Of>(
+  layouts: readonly Fields[],
+  ask: (layout: Fields) => Promise<LogSearchResult<readonly Of[]> | Refusal>,
+): Promise<LogSearchResult<readonly Of[]> | Refusal> {
+  const answers = await Promise.all(layouts.map(ask));
+  const reads = answers.flatMap((one) => (isRefusal(one) ? [] : [one]));
+  const notes = [...new Set(reads.flatMap((one) => one.notes ?? []))];
+  return (
+    answers.find((one) => isRefusal(one)) ?? {
+      found: reads.flatMap(({ found }) => found),
+      warnings: [...new Set(reads.flatMap(({ warnings }) => warnings))],
+      ...(notes.length > 0 && { notes }),
+    }
+  );
 }
 
 /** If foreign lines fill the result, the query is repeated with this limit. */
@@ -27,47 +44,56 @@ export async function checkedLines(
   const isCrowded = read.found.length >= maxLines && maxLines < retryLines;
   const more = isCrowded ? await linesThatFit(system, search, retryLines) : read;
   return {
+    ...read,
     found: isRefusal(more) ? own : soughtLines(search.sought, more.found).slice(0, maxLines),
     warnings: [...read.warnings, leftOutWarning(system.title, search.sought)],
   };
 }
 
 /** If the response is too large, retries with fewer lines, down to the newest alone. */
-async function linesThatFit(system: LogSystem, { sought, fields }: Search, maxLines: number) {
+export async function linesThatFit(system: LogSystem, { sought, layouts }: Search, maxLines: number) {
   for (let wanted = maxLines; ; wanted = Math.ceil(wanted / 10)) {
-    const read = await system.lines(sought, fields, wanted);
-    if (wanted <= 1 || !isRefusal(read) || !read.message.includes(tooLarge)) return read;
+    const read = await inEach(layouts, (layout) => system.lines(sought, layout, wanted));
+    if (!isRefusal(read)) return { ...read, found: read.found.toSorted((a, b) => b.atMs - a.atMs).slice(0, wanted) };
+    if (wanted <= 1 || !read.message.includes(tooLarge)) return read;
   }
 }
 
 export async function checkedCounts(
   system: LogSystem,
-  { sought, fields }: Search,
+  { sought, layouts }: Search,
 ): Promise<LogSearchResult<readonly number[]> | Refusal> {
-  const read = await system.perMinute(sought, fields);
+  const read = await inEach(layouts, (layout) => system.perMinute(sought, layout));
   if (isRefusal(read)) return read;
   const groups = read.found.filter(({ counts }) => counts.length > 0);
   const own = groups.filter(({ origins }) => origins.length > 0 && origins.every((one) => isSoughtOrigin(sought, one)));
   const leftOut = own.length === groups.length ? [] : [leftOutWarning(system.title, sought)];
   const counts = own.flatMap((group) => group.counts);
-  return { found: byMinute(sought, counts), warnings: [...read.warnings, ...leftOut] };
+  return { ...read, found: byMinute(sought, counts), warnings: [...read.warnings, ...leftOut] };
 }
 
 export async function checkedPatterns(
   system: LogSystem,
-  { sought, fields }: Search,
+  { sought, layouts }: Search,
   maxPatterns: number,
 ): Promise<LogSearchResult<readonly LogPattern[]> | null | Refusal> {
-  const read = await system.patterns(sought, fields, maxPatterns);
-  if (read === null || isRefusal(read)) return read;
+  let isKnown = true;
+  const read = await inEach(layouts, async (layout) => {
+    const answer = await system.patterns(sought, layout, maxPatterns);
+    isKnown &&= answer !== null;
+    return answer ?? { found: [], warnings: [] };
+  });
+  if (!isKnown) return null;
+  if (isRefusal(read)) return read;
   const own = read.found.filter((one) => isSoughtOrigin(sought, one));
   const leftOut = own.length === read.found.length ? [] : [leftOutWarning(system.title, sought)];
-  // One pattern comes once for each value of the cluster label.
+  // One pattern comes once for each layout and each value of the cluster label.
   const found = [...Map.groupBy(own, ({ text }) => text)].map(([text, same]) => ({
     text,
     count: same.reduce((sum, { count }) => sum + count, 0),
   }));
-  return { found: found.toSorted((a, b) => b.count - a.count), warnings: [...read.warnings, ...leftOut] };
+  const most = found.toSorted((a, b) => b.count - a.count).slice(0, maxPatterns);
+  return { found: most, warnings: [...read.warnings, ...leftOut] };
 }
 
 /** Sums timestamped counts into one bucket per minute from `fromMs`. */

@@ -3,79 +3,106 @@
 import * as s from "../../core/config/settings.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 
-const name = s.kind<string>({ type: "string", pattern: "^[A-Za-z_@][A-Za-z0-9_.@/-]{0,127}$" });
+export const fieldName = s.kind<string>({ type: "string", pattern: "^[A-Za-z_@][A-Za-z0-9_.@/-]{0,127}$" });
 
 /** A setting of every log system. */
 export const fields = s.object(
   "What its fields are called, where the names are not those of the usual collectors.",
   [],
   {
-    namespace: name("A line's namespace.", { examples: ["kube_namespace"] }),
-    pod: name("A line's pod.", { examples: ["kube_pod"] }),
-    level: name("A line's level. Where there is no such field, the text is searched for it.", { examples: ["lvl"] }),
+    namespace: fieldName("A line's namespace.", { examples: ["kube_namespace"] }),
+    pod: fieldName("A line's pod.", { examples: ["kube_pod"] }),
+    level: fieldName("A line's level. Where a line has no such field, its text is searched for it.", {
+      examples: ["lvl"],
+    }),
   },
   { default: {} },
 );
 export type NamedFields = s.ValueOf<typeof fields> & { readonly cluster?: string };
 
+/** The fields of one shipper's lines. A server may hold the lines of several. */
 export interface Fields {
   readonly namespace: string;
   readonly pod: string;
-  /** null: levels are only in the text. */
-  readonly level: string | null;
+  /** Empty: levels are only in the text. */
+  readonly levels: readonly string[];
   /** null: the server has no cluster label. */
   readonly cluster: string | null;
+  /**
+   * The namespace fields that come before this one. A line that has one of them is not of this layout, so no line is
+   * found twice, or by a key that its program wrote. null: there is no other layout.
+   */
+  readonly earlier: readonly string[] | null;
 }
 
-/** Of Vector and vlagent, Fluent Bit, Filebeat, OpenTelemetry, Alloy and Promtail. */
-const usual = {
-  namespace: [
-    "kubernetes.pod_namespace",
-    "kubernetes.namespace_name",
-    "kubernetes.namespace",
-    "resource.attributes.k8s.namespace.name",
-    "k8s.namespace.name",
-    "k8s_namespace_name",
-    "kubernetes_namespace_name",
-    "namespace",
-  ],
-  pod: [
-    "kubernetes.pod_name",
-    "kubernetes.pod.name",
-    "resource.attributes.k8s.pod.name",
-    "k8s.pod.name",
-    "k8s_pod_name",
-    "kubernetes_pod_name",
-    "pod",
-  ],
-  level: ["detected_level", "level", "log.level", "severity_text", "severity"],
-} as const;
+/** The namespace and the pod, as Vector and vlagent, Fluent Bit and Fluentd, Filebeat and OpenTelemetry name them. */
+const ofShippers = [
+  ["kubernetes.pod_namespace", "kubernetes.pod_name"],
+  ["kubernetes.namespace_name", "kubernetes.pod_name"],
+  ["kubernetes.namespace", "kubernetes.pod.name"],
+  ["resource.attributes.k8s.namespace.name", "resource.attributes.k8s.pod.name"],
+  ["resource.attributes.k8s@namespace@name", "resource.attributes.k8s@pod@name"],
+  ["resource.k8s.namespace.name", "resource.k8s.pod.name"],
+  ["Resource.k8s.namespace.name", "Resource.k8s.pod.name"],
+] as const;
+
+/** Of OpenTelemetry, Alloy and Promtail. A program's JSON line may have these keys too, about another namespace. */
+const plain = [
+  ["k8s.namespace.name", "k8s.pod.name"],
+  ["k8s_namespace_name", "k8s_pod_name"],
+  ["kubernetes_namespace_name", "kubernetes_pod_name"],
+  ["namespace", "pod"],
+] as const;
+
+const usual = [...ofShippers, ...plain];
+const usualLevels = [
+  ...["detected_level", "level", "log.level", "levelname", "lvl", "loglevel", "log_level"],
+  ...["severity", "severity_text", "severity.text", "severityText", "SeverityText"],
+];
 
 /** All candidate field names, for servers that must be asked about each one. */
 export function candidates(named: NamedFields): readonly string[] {
-  return [...Object.values(usual).flat(), ...Object.values(named)].flatMap((one) => [one, keywordField(one)]);
+  return [...new Set([...usual.flat(), ...usualLevels, ...Object.values(named)])];
 }
 
-/** Elasticsearch's exact-match twin of a tokenized field. */
-const keywordField = (field: string): string => `${field}.keyword`;
-
-/** Refuses if the server lacks a configured field, or has no namespace or pod field. */
-export function fieldsAmong(title: string, known: ReadonlySet<string>, named: NamedFields): Fields | Refusal {
-  const there = (field: string): string | undefined => [field, keywordField(field)].find((one) => known.has(one));
-  const lost = Object.entries(named).find(([, field]) => there(field) === undefined);
+/**
+ * Refuses if the server lacks a configured field, or has no namespace or pod field.
+ * `known` are `labels` if only shippers set them, and `keys` if programs do too.
+ */
+export function layoutsAmong(
+  title: string,
+  { known, are }: { readonly known: ReadonlySet<string>; readonly are: "labels" | "keys" },
+  named: NamedFields,
+): readonly Fields[] | Refusal {
+  const lost = Object.entries(named).find(([, field]) => !known.has(field));
   if (lost !== undefined) return noField(title, `no field “${lost[1]}”`, lost[0]);
-  const find = (what: keyof typeof usual): string | null => {
-    const { [what]: given } = named;
-    return (given === undefined ? usual[what] : [given]).map(there).find((one) => one !== undefined) ?? null;
-  };
-  const [namespace, pod] = [find("namespace"), find("pod")];
-  if (namespace === null) return noField(title, "no field that says a line's namespace", "namespace");
-  if (pod === null) return noField(title, "no field that says a line's pod", "pod");
-  return { namespace, pod, level: find("level"), cluster: named.cluster ?? null };
+  const there = (pairs: readonly (readonly [string, string])[]) => pairs.filter(([field]) => known.has(field));
+  const ofKeys = there(ofShippers).length > 0 ? there(ofShippers) : there(plain).slice(0, 1);
+  const found = named.namespace !== undefined ? [[named.namespace, ""]] : are === "labels" ? there(usual) : ofKeys;
+  if (found.length === 0) return noField(title, "no field that says a line's namespace", "namespace");
+  const anyPod = usual.map(([, pod]) => pod).find((pod) => known.has(pod));
+  const fallback = named.pod ?? anyPod;
+  if (fallback === undefined) return noField(title, "no field that says a line's pod", "pod");
+  return found.map(([namespace = "", pod = ""], index) => ({
+    namespace,
+    pod: named.pod === undefined && known.has(pod) ? pod : fallback,
+    levels: levelsAmong(known, named),
+    cluster: named.cluster ?? null,
+    earlier: found.length === 1 ? null : found.slice(0, index).map(([field = ""]) => field),
+  }));
 }
+
+export const levelsAmong = (known: ReadonlySet<string>, { level }: NamedFields): readonly string[] =>
+  level === undefined ? usualLevels.filter((field) => known.has(field)) : [level];
 
 function noField(title: string, lacks: string, setting: string): Refusal {
   const key = setting === "cluster" ? "clusterLabel" : `fields.${setting}`;
   const hint = `The admin of the bot names the right one in the configuration, as ${key}.`;
   return refuse("target-refuses", `${title} has ${lacks} in its logs.`, hint);
+}
+
+/** A wrong tenant is no error to the server: it has no data of it. */
+export function noLines(title: string): Refusal {
+  const hint = "The admin of the bot checks its tenant in the configuration, and that logs are sent there.";
+  return refuse("target-refuses", `${title} has no recent logs at all.`, hint);
 }

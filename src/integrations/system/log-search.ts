@@ -1,8 +1,9 @@
-// The log search that all log systems share: discovers fields once, and checks results for namespace and cluster.
-import type { LogLevel, LogSearch, LogSearchQuery } from "../../core/ports/log-search.ts";
+// The log search that all log systems share: discovers fields, and checks results for namespace and cluster.
+import type { LogLine, LogSearch, LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { checkedCounts, checkedLines, checkedPatterns } from "./log-checks.ts";
-import { type Fields, fieldsAmong, type NamedFields } from "./log-fields.ts";
+import { checkedCounts, checkedLines, checkedPatterns, linesThatFit } from "./log-checks.ts";
+import type { Fields, NamedFields } from "./log-fields.ts";
+import type { Origin } from "./log-origin.ts";
 import { searchWithoutRows } from "./log-rows.ts";
 import type { LogSystem } from "./log-system.ts";
 
@@ -13,45 +14,66 @@ export interface Logs extends LogSearch {
   readonly [checked]: true;
   /** null when it answers and has the fields that are needed. */
   examine(): Promise<Refusal | null>;
+  /** For `doctor`: the newest lines of any namespace and cluster, with their value of `label`. */
+  sample(range: Range, label: string | null): Promise<LogSearchResult<readonly SampledLine[]> | Refusal>;
 }
 
-export function searchIn(system: LogSystem, named: NamedFields): Logs {
+type Range = Pick<LogSearchQuery, "fromMs" | "untilMs">;
+type Layouts = LogSearchResult<readonly Fields[]>;
+type SampledLine = Origin & Pick<LogLine, "pod">;
+
+const sampledLines = 200;
+
+export function searchIn<Layout extends Fields>(system: LogSystem<Layout>, named: NamedFields): Logs {
   const whole = wholeSearchIn(system, named);
   return { ...whole, ...searchWithoutRows(whole) };
 }
 
 function wholeSearchIn(system: LogSystem, named: NamedFields): Logs {
-  const cache = new Map<string | undefined, Promise<Fields | Refusal>>();
-  const ask = async (label: string | undefined): Promise<Fields | Refusal> => {
-    const wanted = label === undefined ? named : { ...named, cluster: label };
-    const names = await system.fieldNames(wanted);
-    const found = isRefusal(names) ? names : fieldsAmong(system.title, new Set(names), wanted);
+  const cache = new Map<string | undefined, { readonly atMs: number; readonly found: Promise<Layouts | Refusal> }>();
+  const ask = async (label: string | undefined): Promise<Layouts | Refusal> => {
+    const found = await system.layouts(label === undefined ? named : { ...named, cluster: label });
     if (isRefusal(found)) cache.delete(label);
     return found;
   };
-  const fields = (label?: string): Promise<Fields | Refusal> => {
-    const found = cache.get(label) ?? ask(label);
-    cache.set(label, found);
+  // A search ends when it is asked for, so its end tells the time.
+  const layoutsAt = (atMs: number, label?: string): Promise<Layouts | Refusal> => {
+    const kept = cache.get(label);
+    if (kept !== undefined && Math.abs(atMs - kept.atMs) <= system.layoutsLastMs) return kept.found;
+    const found = ask(label);
+    cache.set(label, { atMs, found });
     return found;
   };
-  const within = async <T>(sought: LogSearchQuery, ask: (fields: Fields) => Promise<T>): Promise<T | Refusal> => {
-    const wrong = checkQuery(sought);
-    if (wrong !== null) return wrong;
-    const found = await fields(sought.cluster?.label);
-    return isRefusal(found) ? found : ask(found);
-  };
+  async function within<Answer extends LogSearchResult<unknown> | Refusal | null>(
+    sought: LogSearchQuery,
+    search: (asked: { readonly sought: LogSearchQuery; readonly layouts: readonly Fields[] }) => Promise<Answer>,
+    label = sought.cluster?.label,
+  ): Promise<Answer | Refusal> {
+    const layouts = checkQuery(sought) ?? (await layoutsAt(sought.untilMs, label));
+    if (isRefusal(layouts)) return layouts;
+    const answer = await search({ sought, layouts: layouts.found });
+    if (answer === null || isRefusal(answer)) return answer;
+    return { ...answer, warnings: [...layouts.warnings, ...answer.warnings] };
+  }
   return {
     [checked]: true,
     async examine() {
-      const isAsked = !cache.has(undefined);
-      const found = await fields();
-      if (isAsked || isRefusal(found)) return isRefusal(found) ? found : null;
-      const asked = await system.lines(emptyLogQuery, found, 1);
+      const kept = system.layoutsLastMs > 0 ? cache.get(undefined) : undefined;
+      const layouts = await (kept?.found ?? (system.layoutsLastMs > 0 ? layoutsAt(0) : ask(undefined)));
+      if (kept === undefined || isRefusal(layouts)) return isRefusal(layouts) ? layouts : null;
+      const asked = await linesThatFit(system, { sought: emptyLogQuery, layouts: layouts.found }, 1);
       return isRefusal(asked) ? asked : null;
     },
-    lines: (sought, max) => within(sought, (found) => checkedLines(system, { sought, fields: found }, max)),
-    perMinute: (sought) => within(sought, (found) => checkedCounts(system, { sought, fields: found })),
-    patterns: (sought, max) => within(sought, (found) => checkedPatterns(system, { sought, fields: found }, max)),
+    async sample(range, label) {
+      const sought = { ...emptyLogQuery, ...range };
+      const read = await within(sought, (asked) => linesThatFit(system, asked, sampledLines), label ?? undefined);
+      if (isRefusal(read)) return read;
+      const found = read.found.map(({ namespace, cluster, pod }) => ({ namespace, cluster, pod }));
+      return { found, warnings: read.warnings };
+    },
+    lines: (sought, max) => within(sought, (asked) => checkedLines(system, asked, max)),
+    perMinute: (sought) => within(sought, (asked) => checkedCounts(system, asked)),
+    patterns: (sought, max) => within(sought, (asked) => checkedPatterns(system, asked, max)),
   };
 }
 
@@ -66,9 +88,11 @@ export const emptyLogQuery: LogSearchQuery = {
   untilMs: 60_000,
 };
 
+export const isNamespaceName = (name: string): boolean => /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(name);
+
 /** In most log systems an empty name means every line that has none. */
 function checkQuery({ namespace, pods }: LogSearchQuery): Refusal | null {
-  if ((namespace === null || /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(namespace)) && pods !== "") return null;
+  if ((namespace === null || isNamespaceName(namespace)) && pods !== "") return null;
   return refuse(
     "bad-argument",
     `“${namespace}” is not the name of a namespace.`,
@@ -76,11 +100,5 @@ function checkQuery({ namespace, pods }: LogSearchQuery): Refusal | null {
   );
 }
 
-const worst = ["fatal", "critical", "crit", "panic", "alert", "emergency", "emerg"];
-const levels = { error: ["error", "err", ...worst], warn: ["warn", "warning"], info: ["info", "notice"] } as const;
-
-/** The spellings that programs use for this level and all more severe ones. */
-export function levelKeywords(level: LogLevel): readonly string[] {
-  const words = [...levels.error, ...(level === "error" ? [] : levels.warn), ...(level === "info" ? levels.info : [])];
-  return words.flatMap((word) => [word, word.toUpperCase(), `${word[0]?.toUpperCase()}${word.slice(1)}`]);
-}
+/** A pattern for this text and no other. RE2 and JavaScript read it alike. */
+export const literalPattern = (text: string): string => text.replaceAll(/[\\.+*?()|[\]{}^$]/g, "\\$&");

@@ -5,7 +5,7 @@ import type { Fields, NamedFields } from "./log-fields.ts";
 import type { Origin } from "./log-origin.ts";
 
 /** Lines counted together. */
-interface CountedGroup {
+export interface CountedGroup {
   /** The group's origin, or else that of some of its lines. */
   readonly origins: readonly Origin[];
   readonly counts: readonly (readonly [atMs: number, count: number])[];
@@ -14,12 +14,14 @@ interface CountedGroup {
 type Answer<Of> = LogSearchResult<readonly Of[]> | Refusal;
 
 /** The adapter of one log system. It builds the query, in which only `sought.text` is user input. */
-export interface LogSystem {
+export interface LogSystem<Layout extends Fields = Fields> {
   /** For people. */
   readonly title: string;
-  /** The field names in recent lines. */
-  fieldNames(named: NamedFields): Promise<readonly string[] | Refusal>;
-  lines(sought: LogSearchQuery, fields: Fields, max: number): Promise<Answer<LogLine & Origin>>;
-  perMinute(sought: LogSearchQuery, fields: Fields): Promise<Answer<CountedGroup>>;
-  patterns(sought: LogSearchQuery, fields: Fields, max: number): Promise<Answer<LogPattern & Origin> | null>;
+  /** The layouts of recent lines, each of which is searched. Warns of lines that fit none. */
+  layouts(named: NamedFields): Promise<Answer<Layout>>;
+  /** How long they may be used again. */
+  readonly layoutsLastMs: number;
+  lines(sought: LogSearchQuery, layout: Layout, max: number): Promise<Answer<LogLine & Origin>>;
+  perMinute(sought: LogSearchQuery, layout: Layout): Promise<Answer<CountedGroup>>;
+  patterns(sought: LogSearchQuery, layout: Layout, max: number): Promise<Answer<LogPattern & Origin> | null>;
 }

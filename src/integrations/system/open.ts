@@ -8,12 +8,10 @@ import type { ChangeMarks } from "../../core/ports/change-marks.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { EffectSystem, Effects } from "../../core/ports/effects.ts";
 import type { Gauge } from "../../core/ports/gauge.ts";
-import type { LogSearch } from "../../core/ports/log-search.ts";
 import type { ShiftSource } from "../../core/ports/on-call.ts";
 import type { Pages } from "../../core/ports/pages.ts";
 import type { Signals } from "../../core/ports/signals.ts";
 import type { SystemInstance, Systems } from "../../core/ports/systems.ts";
-import type { TraceSearch } from "../../core/ports/trace-search.ts";
 import type { Tracker } from "../../core/ports/tracker.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { JsonApi } from "../https/json.ts";
@@ -22,8 +20,10 @@ import { openAuth, withoutScheme } from "./auth.ts";
 import { portsByCluster } from "./by-cluster.ts";
 import { certificatesIn } from "./credential-files.ts";
 import type { AnySystem, Configured } from "./define.ts";
+import type { Logs } from "./log-search.ts";
 import { isOverNats, type ListedSystem } from "./over-nats.ts";
 import { serversOf } from "./section.ts";
+import type { Traces } from "./trace-search.ts";
 
 export interface OpenedInstance extends SystemInstance {
   readonly system: string;
@@ -35,8 +35,8 @@ export interface OpenedInstance extends SystemInstance {
   readonly effects: EffectSystem | null;
   readonly shifts: ShiftSource | null;
   readonly members: AccessTarget | null;
-  readonly logs: LogSearch | null;
-  readonly traces: TraceSearch | null;
+  readonly logs: Logs | null;
+  readonly traces: Traces | null;
   readonly gauge: Gauge | null;
   readonly signals: Signals | null;
   readonly pages: Pages | null;

@@ -7,6 +7,7 @@ export interface SampleLine {
   readonly atMs: number;
   readonly namespace: string;
   readonly pod: string;
+  /** "" where the shipper found none: it is then in the text, or nowhere. */
   readonly level: string;
   readonly text: string;
 }
@@ -33,15 +34,45 @@ function linesInMinute(minute: number, released: number, fixed: number): readonl
     ...(minute % 25 === 0
       ? [{ pod: "payments-5f7d8c6b9c-tz6vn", level: "error", text: `card network timeout after ${ms * 100} ms` }]
       : []),
+    ...(minute === 41 ? untidy : []),
     { namespace: "data", pod: "postgres-0", level: "error", text: `duplicate key: customer ${400 + minute} exists` },
     ...(minute > released || minute < fixed ? [] : crashing.flatMap((pod) => crashOf(pod, released - minute + 1))),
   ];
 }
 
+const [cart, search] = ["cart-5b8d7c9f6d-m4k2p", "search-7f6b9d8c5b-w9n4t"];
+
+/** Each team logs in its own way: Java with a stack trace, Go as JSON, Python, and klog. */
+const untidy: readonly Said[] = [
+  {
+    pod: cart,
+    level: "",
+    text: "12:00:01.337 [http-nio-8080-exec-4] ERROR c.a.cart.CartService - could not price the cart",
+  },
+  {
+    pod: cart,
+    level: "",
+    text: 'java.lang.NullPointerException: Cannot invoke "Coupon.value()" because "coupon" is null',
+  },
+  { pod: cart, level: "", text: "\tat com.acme.cart.CartService.total(CartService.java:88)" },
+  {
+    pod: search,
+    level: "warn",
+    text: '{"level":"warn","msg":"cache miss","error":"lookup redis.shop.svc.cluster.local: no such host"}',
+  },
+  { pod: search, level: "", text: "WARNING:indexer:skipped 3 products without a title" },
+  {
+    namespace: "kube-system",
+    pod: "kube-proxy-x7v2k",
+    level: "",
+    text: 'E0105 12:00:01.000000 1 proxier.go:1564] "Sync failed"',
+  },
+];
+
 const crashOf = (pod: string, attempt: number): readonly Said[] => [
   { pod, level: "warn", text: `retrying payment gateway handshake, attempt ${attempt}` },
   { pod, level: "error", text: "payment gateway handshake failed: unknown field 'currencyCode' (want 'currency')" },
-  { pod, level: "fatal", text: "panic: capabilities: required setting PAYMENTS_API_VERSION is not set" },
+  { pod, level: "", text: "panic: capabilities: required setting PAYMENTS_API_VERSION is not set" },
 ];
 
 /** In the order in which they were written. */

@@ -21,7 +21,7 @@ export interface WantedTraces extends TraceSearchQuery {
 export interface TraceSystem {
   /** For people. */
   readonly title: string;
-  services(): Promise<readonly string[] | Refusal>;
+  services: TraceSearch["services"];
   /** Returns all spans that the system gives. Some may not match the query. */
   search(wanted: WantedTraces): Promise<LogSearchResult<readonly StoredSpan[]> | Refusal>;
   /** For systems whose search returns only the matching spans: fetches one whole trace. */
@@ -32,12 +32,17 @@ export interface TraceSystem {
 }
 
 const maxPerSearch = 40;
+/** Asked for in turn where the server does not choose the failed traces, until an answer is not too large. */
+const maxUnfiltered = [1_000, 200];
+const sampledTraces = 5;
 /** Each search leaves about an eighth of the traces. */
 const maxSearches = 5;
 
 interface Read extends LogSearchResult<readonly Trace[]> {
   /** Whether the result is certainly complete. */
   readonly isAll: boolean;
+  /** Whether the server sent traces that do not have what was asked for. */
+  readonly isUnfiltered?: boolean;
 }
 
 /** Only `tracesIn` can make one, so no system goes without its checks. */
@@ -45,12 +50,25 @@ const checked: unique symbol = Symbol("checked");
 
 export interface Traces extends TraceSearch {
   readonly [checked]: true;
+  /** For `doctor`: the spans of a few of a service's traces, of any namespace and cluster. */
+  sample(
+    service: string,
+    range: Pick<TraceSearchQuery, "fromMs" | "untilMs">,
+  ): Promise<readonly StoredSpan[] | Refusal>;
 }
 
 export function tracesIn(system: TraceSystem): Traces {
   return {
     [checked]: true,
-    services: () => system.services(),
+    services: (range) => system.services(range),
+    async sample(service, range) {
+      const place = { service, operation: null, namespace: null, cluster: null, attributes: {} };
+      const answer = await system.search({ ...place, ...range, minMs: 0, isFailed: false, max: sampledTraces });
+      if (isRefusal(answer)) return answer;
+      const [first] = answer.found;
+      const whole = (first && (await system.whole?.(first.traceId))) ?? answer;
+      return isRefusal(whole) ? whole : whole.found;
+    },
     async find(given, max) {
       const { service, operation, namespace } = given;
       if (namespace !== null && !/^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(namespace))
@@ -126,7 +144,7 @@ async function read(system: TraceSystem, search: Search): Promise<Read | Refusal
   const { namespace, cluster } = search;
   const inNamespace = namespace === null ? {} : { [namespaceKey]: namespace };
   const each = cluster?.values.map((value) => ({ ...inNamespace, [cluster.label]: value })) ?? [inNamespace];
-  const answers = await Promise.all(each.map((attributes) => readOnce(system, { ...search, attributes })));
+  const answers = await Promise.all(each.map((attributes) => readEnough(system, { ...search, attributes })));
   const reads = answers.flatMap((one) => (isRefusal(one) ? [] : [one]));
   return (
     answers.find((one) => isRefusal(one)) ?? {
@@ -137,19 +155,41 @@ async function read(system: TraceSystem, search: Search): Promise<Read | Refusal
   );
 }
 
-/** If the response is too large, retries with fewer traces, down to the newest alone. */
-async function readOnce(system: TraceSystem, wanted: Omit<WantedTraces, "max">): Promise<Read | Refusal> {
-  for (let max = maxPerSearch; ; max = Math.ceil(max / 10)) {
-    const answer = await system.search({ ...wanted, max });
-    if (isRefusal(answer)) {
-      if (max > 1 && answer.message.includes(tooLarge)) continue;
-      return answer;
-    }
-    const given = new Set(answer.found.map(({ traceId }) => traceId)).size;
-    const own = new Set(answer.found.filter((span) => isReadable(span, wanted)).map(({ traceId }) => traceId)).size;
-    const warnings = [...answer.warnings, ...(own < given ? [leftOutWarning(system, wanted)] : [])];
-    return { found: tracesOf(answer.found, wanted), warnings, isAll: given < max };
+/** Jaeger before 2.19 ignores the attributes of a search, and so sends the newest traces, failed or not. */
+async function readEnough(system: TraceSystem, wanted: Omit<WantedTraces, "max">): Promise<Read | Refusal> {
+  const first = await readWhatFits(system, wanted);
+  if (isRefusal(first) || first.isAll || !wanted.isFailed || first.isUnfiltered !== true) return first;
+  let read = first;
+  for (const max of maxUnfiltered) {
+    const more = await readOnce(system, { ...wanted, max });
+    if (isRefusal(more)) continue;
+    read = more;
+    break;
   }
+  const warning = `${system.title} does not choose the failed traces itself, so only the newest were looked at. Jaeger does from version 2.19 on.`;
+  return read.isAll ? read : { ...read, warnings: [...read.warnings, warning] };
+}
+
+/** If the response is too large, retries with fewer traces, down to the newest alone. */
+async function readWhatFits(system: TraceSystem, wanted: Omit<WantedTraces, "max">): Promise<Read | Refusal> {
+  for (let max = maxPerSearch; ; max = Math.ceil(max / 10)) {
+    const read = await readOnce(system, { ...wanted, max });
+    if (max <= 1 || !isRefusal(read) || !read.message.includes(tooLarge)) return read;
+  }
+}
+
+async function readOnce(system: TraceSystem, wanted: WantedTraces): Promise<Read | Refusal> {
+  const answer = await system.search(wanted);
+  if (isRefusal(answer)) return answer;
+  const count = (fits: (span: StoredSpan) => boolean): number =>
+    new Set(answer.found.filter(fits).map(({ traceId }) => traceId)).size;
+  const [given, own] = [count(() => true), count((span) => isReadable(span, wanted))];
+  return {
+    found: tracesOf(answer.found, wanted),
+    warnings: [...answer.warnings, ...(own < given ? [leftOutWarning(system, wanted)] : [])],
+    isAll: given < wanted.max,
+    isUnfiltered: own < given || (wanted.isFailed && count(({ hasFailed }) => hasFailed) < given),
+  };
 }
 
 function leftOutWarning({ title }: TraceSystem, { namespace, cluster }: TraceSearchQuery): string {

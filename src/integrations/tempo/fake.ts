@@ -2,16 +2,24 @@
 
 import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../system/fake.ts";
 import { resourceSpansOf, sampleAttributes } from "../system/sample-otlp.ts";
-import { isLike, type SampleSpan, sampleServices, tracesLike } from "../system/sample-traces.ts";
+import { isLike, type SampleSpan, sampleTraces, tracesLike } from "../system/sample-traces.ts";
 
 export const fakeTempo: FakeSystem<{ readonly datasource: string }> = { settings: { datasource: "tempo" }, answer };
+
+const recentMs = 15 * 60_000;
 
 /** Complete traces by id, once a search has found them. */
 const found = new Map<string, readonly SampleSpan[]>();
 
 function answer({ path, query, trouble }: FakeSystemCall): FakeSystemAnswer {
   if (path === "/api/v2/search/tag/resource.service.name/values") {
-    const tagValues = sampleServices.map((value) => ({ type: "string", value }));
+    // Without a range it reads only what is not in its blocks yet.
+    const untilMs = query.has("end") ? Number(query.get("end")) * 1_000 : Date.now();
+    const fromMs = query.has("start") ? Number(query.get("start")) * 1_000 : untilMs - recentMs;
+    const services = new Set(
+      sampleTraces({ fromMs, untilMs, trouble }).flatMap((all) => all.map((one) => one.service)),
+    );
+    const tagValues = [...services].sort().map((value) => ({ type: "string", value }));
     return { status: 200, body: { tagValues, metrics: {} } };
   }
   const id = /^\/api\/v2\/traces\/([0-9a-f]+)$/.exec(path)?.[1];

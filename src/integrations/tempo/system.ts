@@ -50,15 +50,19 @@ function searching(api: JsonApi, { page, datasource, tenant }: Settings): TraceS
     (await api.read(`/api/${path}`, { query, headers })) ?? api.says("its address has no API of Tempo");
   return {
     title: api.system,
-    async services() {
-      const names = await read("v2/search/tag/resource.service.name/values");
+    async services(range) {
+      // Without a range only the last minutes are read (modules/frontend/tag_sharder.go).
+      const names = await read("v2/search/tag/resource.service.name/values", range && timesOf(range));
       return isRefusal(names) ? names : listAt(names, "tagValues").map((one) => textAt(one, "value"));
     },
     async search(wanted) {
-      const { fromMs, untilMs, max } = wanted;
-      // In whole seconds: none of the time that is asked for may be left out.
-      const times = { start: String(Math.floor(fromMs / 1_000)), end: String(Math.ceil(untilMs / 1_000)) };
-      const answer = await read("search", { q: queryOf(wanted), ...times, limit: String(max), spss: maxSpans });
+      const { max } = wanted;
+      const answer = await read("search", {
+        q: queryOf(wanted),
+        ...timesOf(wanted),
+        limit: String(max),
+        spss: maxSpans,
+      });
       if (isRefusal(answer)) return answer;
       // Tempo omits the list if it found no trace.
       if ((at(answer, "traces") ?? at(answer, "metrics")) === undefined)
@@ -79,6 +83,11 @@ function searching(api: JsonApi, { page, datasource, tenant }: Settings): TraceS
     },
     page: (trace) => (page === undefined ? null : api.page(exploring(trace, datasource), page)),
   };
+}
+
+/** In whole seconds: none of the time that is asked for may be left out. */
+function timesOf({ fromMs, untilMs }: Pick<WantedTraces, "fromMs" | "untilMs">) {
+  return { start: String(Math.floor(fromMs / 1_000)), end: String(Math.ceil(untilMs / 1_000)) };
 }
 
 /** Where it stopped at the limit, the rest is left out on purpose. */

@@ -45,25 +45,30 @@ export function readQuery(query: string): ReadQuery {
   const value = (field: string): Filter => {
     const said = (row: Row): string => row[field] ?? "";
     if (had("~")) {
-      const pattern = new RegExp(word());
+      const written = word();
+      const pattern = new RegExp(written.replace(/^\(\?i\)/, ""), written.startsWith("(?i)") ? "i" : "");
       return (row) => pattern.test(said(row));
     }
-    const isCall = tokens[next + 1] === "(" && (tokens[next] === "in" || tokens[next] === "i");
-    const how = isCall ? take() : "";
-    const words = isCall ? list() : [word()];
-    if (how === "in") return (row) => words.includes(said(row));
-    const phrase = words.join();
-    return (row) => hasPhrase(said(row), phrase, how === "i");
+    if (had("*")) return (row) => said(row) !== "";
+    if (had('""')) return (row) => said(row) === "";
+    take("in");
+    const words = list();
+    return (row) => words.includes(said(row));
   };
   const one = (): Filter => {
     if (had("*")) return () => true;
+    if (had("not")) {
+      const inner = one();
+      return (row) => !inner(row);
+    }
     if (had("(")) {
       const inner = any();
       take(")");
       return inner;
     }
     const name = word();
-    return had(":") ? value(name) : (row) => hasPhrase(row._msg ?? "", name, false);
+    take(":");
+    return value(name);
   };
   const all = (): Filter => {
     const filters = [one()];
@@ -79,15 +84,4 @@ export function readQuery(query: string): ReadQuery {
   const pipes = tokens.slice(next).join(" ").split("|").slice(1);
   if (next < tokens.length && tokens[next] !== "|") throw wrong(`unexpected token "${tokens[next]}"`);
   return { fits, pipes: pipes.map((pipe) => pipe.trim()) };
-}
-
-/** Where it stands as whole words. */
-function hasPhrase(text: string, phrase: string, inAnyCase: boolean): boolean {
-  const [where, what] = inAnyCase ? [text.toLowerCase(), phrase.toLowerCase()] : [text, phrase];
-  const isWord = (char: string | undefined): boolean => char !== undefined && /[\p{L}\p{N}_]/u.test(char);
-  for (let at = where.indexOf(what); at !== -1 && what !== ""; at = where.indexOf(what, at + 1)) {
-    const begins = !isWord(what[0]) || !isWord(where[at - 1]);
-    if (begins && (!isWord(what.at(-1)) || !isWord(where[at + what.length]))) return true;
-  }
-  return false;
 }

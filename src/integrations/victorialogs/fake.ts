@@ -14,7 +14,7 @@ export const fakeVictoriaLogs: FakeSystem<{ readonly fields: Record<never, never
 export const rowOf = ({ atMs, text, level, namespace, pod }: SampleLine): Row => ({
   _time: new Date(atMs).toISOString(),
   _msg: text,
-  level,
+  ...(level !== "" && { level }),
   "kubernetes.pod_namespace": namespace,
   "kubernetes.pod_name": pod,
   cluster: sampleCluster,
@@ -22,7 +22,7 @@ export const rowOf = ({ atMs, text, level, namespace, pod }: SampleLine): Row =>
 
 function answer({ path, query, trouble }: FakeSystemCall): FakeSystemAnswer {
   if (path === "/select/logsql/field_names") {
-    const names = Object.keys(rowOf({ atMs: 0, text: "", level: "", namespace: "", pod: "" }));
+    const names = Object.keys(rowOf({ atMs: 0, text: "", level: "info", namespace: "", pod: "" }));
     return { status: 200, body: { values: names.map((value) => ({ value, hits: 1 })) } };
   }
   if (path !== "/select/logsql/query" && path !== "/select/logsql/hits")

@@ -1,23 +1,32 @@
 // Builds the LogsQL query for a log search. Source: docs.victoriametrics.com/victorialogs/logsql.
-import type { LogSearchQuery } from "../../core/ports/log-search.ts";
+import type { LogLevel, LogSearchQuery } from "../../core/ports/log-search.ts";
 import type { Fields } from "../system/log-fields.ts";
-import { levelKeywords } from "../system/log-search.ts";
+import { levelPattern, levelValues, lowerLevelValues } from "../system/log-levels.ts";
+import { literalPattern } from "../system/log-search.ts";
 
 /** Quoted, a text cannot be read as syntax. The server refuses half a character. */
 const quoted = (text: string): string => JSON.stringify(text.toWellFormed());
 
-/** Typed text becomes one phrase. The namespace is not part of the query; see `scopeFilters`. */
+/**
+ * Typed text becomes one escaped pattern: a phrase would match whole words only. The namespace is not part of the
+ * query; see `scopeFilters`.
+ */
 export function filterOf({ text, level, pods }: LogSearchQuery, fields: Fields): string {
-  const words = level === null ? [] : levelKeywords(level).map(quoted);
+  const { namespace, earlier } = fields;
   const filters = [
-    ...(text.trim() === "" ? [] : [`_msg:i(${quoted(text.trim())})`]),
+    ...(earlier === null ? [] : [`${quoted(namespace)}:*`, ...earlier.map((field) => `${quoted(field)}:""`)]),
+    ...(text.trim() === "" ? [] : [`_msg:~${quoted(`(?i)${literalPattern(text.trim())}`)}`]),
     ...(pods === null ? [] : [`${quoted(fields.pod)}:~${quoted(`^(${pods})$`)}`]),
-    ...(words.length === 0 ? [] : [fields.level === null ? inText(words) : `${quoted(fields.level)}:in(${words})`]),
+    ...(level === null ? [] : [levelFilter(level, fields.levels)]),
   ];
   return filters.length === 0 ? "*" : filters.join(" ");
 }
 
-const inText = (words: readonly string[]): string => `(${words.map((word) => `_msg:${word}`).join(" or ")})`;
+function levelFilter(level: LogLevel, fields: readonly string[]): string {
+  const among = (values: readonly string[]) => fields.map((field) => `${quoted(field)}:in(${values.map(quoted)})`);
+  const byText = [...among(lowerLevelValues(level)).map((one) => `not ${one}`), `_msg:~${quoted(levelPattern(level))}`];
+  return `(${[...among(levelValues(level)), byText.join(" ")].join(" or ")})`;
+}
 
 /** The server adds this to whatever the query is. */
 export function scopeFilters({ namespace, cluster }: LogSearchQuery, fields: Fields): Readonly<Record<string, string>> {

@@ -7,9 +7,10 @@ import { isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/js
 import { tryJson } from "../../core/json/read-json.ts";
 import type { LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
 import type { JsonApi, JsonRequest } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
-import { type Fields, fields } from "../system/log-fields.ts";
+import { candidates, type Fields, fields, layoutsAmong, type NamedFields, noLines } from "../system/log-fields.ts";
 import { originFields, originOf } from "../system/log-origin.ts";
 import { type Logs, searchIn } from "../system/log-search.ts";
 import type { LogSystem } from "../system/log-system.ts";
@@ -36,9 +37,22 @@ export const system = defineSystem<Logs, s.ValueOf<typeof settings>>({
 /** Less than the client waits for the whole answer. */
 const timeout = "7s";
 
+interface Layout extends Fields {
+  /** Whether lines have fields that no shipper adds, such as the keys of a JSON line. */
+  readonly hasKeys: boolean;
+}
+
+const ofShipper = /^(_|kubernetes[._]|k8s[._]|(stream|file|source_type|time|timestamp|cluster)$)/;
+
+function layoutsOf(title: string, names: readonly string[], named: NamedFields) {
+  const found = layoutsAmong(title, { known: new Set(names), are: "keys" }, named);
+  const hasKeys = names.some((name) => !ofShipper.test(name) && !candidates(named).includes(name));
+  return isRefusal(found) ? found : whole(found.map((fields): Layout => ({ ...fields, hasKeys })));
+}
+
 type Query = NonNullable<JsonRequest["query"]>;
 
-function searching(api: JsonApi, tenant = "0:0"): LogSystem {
+function searching(api: JsonApi, tenant = "0:0"): LogSystem<Layout> {
   const [accountid = "", projectid = ""] = tenant.split(":");
   const read = (path: string, query: Query) =>
     rowsOf(api, { method: "GET", path: `/select/logsql/${path}`, query, headers: { accountid, projectid } });
@@ -54,15 +68,16 @@ function searching(api: JsonApi, tenant = "0:0"): LogSystem {
     });
   return {
     title: api.system,
-    async fieldNames() {
+    layoutsLastMs: 10 * minuteMs,
+    async layouts(named) {
       // The last hour is quick to read. The longer range is for the case that all logs have stopped.
       for (const start of ["1h", "7d"]) {
         const rows = await read("field_names", { query: "*", start, timeout });
         if (isRefusal(rows)) return rows;
         const names = rows.flatMap((row) => listAt(row, "values").map((one) => textAt(one, "value")));
-        if (names.length > 0) return names;
+        if (names.length > 0) return layoutsOf(api.system, names, named);
       }
-      return [];
+      return noLines(api.system);
     },
     async lines(sought, found, max) {
       const wanted = quotedFields(["_time", "_msg", found.namespace, found.pod, ...originFields(sought, found)]);
@@ -75,7 +90,8 @@ function searching(api: JsonApi, tenant = "0:0"): LogSystem {
         ...originOf((field) => textAt(row, field), found),
         pod: textAt(row, found.pod),
       }));
-      return whole(lines.toSorted((a, b) => b.atMs - a.atMs));
+      const note = `${api.system} was searched in each line's message, and not in the other keys of a JSON line.`;
+      return { ...whole(lines), ...(found.hasKeys && sought.text.trim() !== "" && { notes: [note] }) };
     },
     async perMinute(sought, found) {
       const rows = await ask("hits", filterOf(sought, found), sought, found, {
@@ -123,7 +139,8 @@ function countsOf(series: Json): readonly (readonly [number, number])[] {
 async function rowsOf(api: JsonApi, ask: JsonRequest): Promise<readonly Json[] | Refusal> {
   const answer = await api.send(ask);
   if (answer.kind === "refused") return answer.refusal;
-  if (answer.kind === "unknown" || answer.status === 404) return api.unreachable("its answer is not understood");
+  if (answer.kind === "unknown") return api.unreachable("its answer is not understood");
+  if (answer.status === 404) return api.says("its address has no API of VictoriaLogs");
   const rows: Json[] = [];
   const pause = timeSlices();
   for (const [line] of answer.text.matchAll(/[^\n]+/g)) {

@@ -34,8 +34,7 @@ const inTests = (more: Partial<LogSearchQuery>): LogSearchQuery => ({
 
 test("whatever a line says, it is found by its own text", async () => {
   const texts = fc.sample(fc.oneof(fc.string(), fc.string({ unit: "grapheme" })), { numRuns: 300, seed: 3 });
-  // Without a letter or a digit there is no word to look for.
-  const said = [...new Set(texts.map((text) => text.trim()))].filter((text) => /[a-z0-9]/i.test(text));
+  const said = [...new Set(texts.map((text) => text.trim()))].filter((text) => text !== "");
   const _time = new Date(untilMs - 60_000).toISOString();
   await server.add(
     said.map((_msg, index) => ({
@@ -55,7 +54,13 @@ test("whatever a line says, it is found by its own text", async () => {
 });
 
 test("where no field has the level, it is looked for in the text", async () => {
-  const fields = { namespace: "kubernetes.pod_namespace", pod: "kubernetes.pod_name", level: null, cluster: null };
+  const fields = {
+    namespace: "kubernetes.pod_namespace",
+    pod: "kubernetes.pod_name",
+    levels: [],
+    cluster: null,
+    earlier: null,
+  };
   const query = filterOf({ ...inTests({ level: "error" }), text: "required" }, fields);
   const start = new Date(untilMs - 3_600_000).toISOString();
   const answer = await fetch(`${server.url}/select/logsql/query?${new URLSearchParams({ query, start })}`);
@@ -68,4 +73,23 @@ test("a field that the configuration names must be there, and the server's own w
   const api = new JsonApi({ system: "VictoriaLogs", base: server.url, headers: {}, privateAddresses: true });
   const wrong = await api.read("/select/logsql/query", { query: { query: '_msg:i("a' } });
   assert.match(isRefusal(wrong) ? wrong.message : "", /answered 400 \(cannot parse `query` arg/);
+});
+
+test("the lines of a second shipper are found too, each once, and keys that are not searched are named", async () => {
+  const _time = new Date(untilMs - 60_000).toISOString();
+  const pod = { _time, "kubernetes.pod_name": "api-0" };
+  await server.add([
+    { ...pod, _msg: "by Vector", "kubernetes.pod_namespace": "two" },
+    { ...pod, _msg: "by Fluent Bit", "kubernetes.namespace_name": "two", order: "A17" },
+    { ...pod, _msg: "by both", "kubernetes.namespace_name": "two", "kubernetes.pod_namespace": "two" },
+    { ...pod, _msg: "by an operator", "kubernetes.namespace_name": "operators", namespace: "two" },
+  ]);
+  const answer = await open().lines(inTests({ text: "by", namespace: "two" }), 9);
+  assert.deepEqual(
+    given(answer)
+      .map(({ text }) => text)
+      .sort(),
+    ["by Fluent Bit", "by Vector", "by both"],
+  );
+  assert.match(JSON.stringify(answer), /not in the other keys of a JSON line/);
 });

@@ -14,10 +14,15 @@ export function logMessage(found: FoundLogs): Message {
   const over = `over the last ${formatDuration(Math.floor((sought.untilMs - sought.fromMs) / minuteMs) * minuteMs)}`;
   const level = sought.level === null ? "" : ` of level ${sought.level} or worse`;
   const what: Text = [level, ...(sought.text === "" ? [] : [" with ", code(sought.text)]), " in ", code(where)];
-  const warned = found.warnings.map((says): Part => ({ kind: "text", icon: "warn", text: [says] }));
+  const warned = [
+    ...found.warnings.map((says): Part => ({ kind: "text", icon: "warn", text: [says] })),
+    ...found.notes.map((says): Part => ({ kind: "small", text: [says] })),
+  ];
+  // Where a part could not be searched, nobody knows that there are none.
+  const none = found.warnings.length === 0 ? "has no lines" : "found no lines";
   if (lines.length === 0)
     return message(`No lines found in ${where}`, [
-      { kind: "text", icon: "info", text: [`${server} has no lines`, ...what, ` ${over}.`] },
+      { kind: "text", icon: "info", text: [`${server} ${none}`, ...what, ` ${over}.`] },
       ...warned,
       { kind: "small", text: [`Look further back with --since, or ${formatSearchHint(sought)}.`] },
     ]);

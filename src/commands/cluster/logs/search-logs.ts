@@ -16,7 +16,7 @@ export function recentRange(ms: number, untilMs: number): Pick<LogSearchQuery, "
   return { fromMs: Math.floor((untilMs - ms) / minuteMs) * minuteMs, untilMs };
 }
 
-type Found = Pick<FoundLogs, "lines" | "perMinute" | "patterns" | "patternsOf" | "warnings">;
+type Found = Pick<FoundLogs, "lines" | "perMinute" | "patterns" | "patternsOf" | "warnings" | "notes">;
 
 /** Counts and patterns may be missing: the lines themselves are what people need most. */
 export async function searchLogs(logs: LogSearch, sought: LogSearchQuery): Promise<Found | Refusal> {
@@ -37,5 +37,6 @@ export async function searchLogs(logs: LogSearch, sought: LogSearchQuery): Promi
     patterns: isRefusal(patterns) ? [] : patterns.found,
     patternsOf: own === null && texts.length < total ? texts.length : null,
     warnings: [...new Set(warnings)],
+    notes: lines.notes ?? [],
   };
 }

@@ -25,13 +25,15 @@ export function tracesMessage({ failed, failedCount, slow, sought, server, warni
   const where = namespace === null ? "" : ` in namespace ${namespace}`;
   const of: readonly Span[] = [code(service), ...(operation === null ? [] : [", ", code(operation)]), where];
   const warned = warnings.map((says): Part => ({ kind: "text", icon: "warn", text: [says] }));
+  const has = more.hasMoreFailed ? "gave" : "has";
   if (failed.length + slow.length === 0)
-    return message(`${server} has no traces of ${service}${where} ${over}.`, [
-      { kind: "text", icon: "info", text: [`${server} has no traces of `, ...of, ` ${over}.`] },
+    return message(`${server} ${has} no traces of ${service}${where} ${over}.`, [
+      { kind: "text", icon: "info", text: [`${server} ${has} no traces of `, ...of, ` ${over}.`] },
       ...warned,
       { kind: "small", text: [`Look further back with --since, or check ${whatToCheck(sought)}.`] },
     ]);
-  const count = failedCount === 0 ? "no failed trace" : `${more.hasMoreFailed ? "at least " : ""}${failedCount} failed`;
+  const none = more.hasMoreFailed ? "none failed of the newest traces" : "no failed trace";
+  const count = failedCount === 0 ? none : `${more.hasMoreFailed ? "at least " : ""}${failedCount} failed`;
   const toSee = "To see others, add --operation NAME or a shorter --since.";
   return message(`${service}${where}: ${count} ${over}`, [
     { kind: "text", text: [...of, ": ", bold(count), ` ${over}, ${server}`] },

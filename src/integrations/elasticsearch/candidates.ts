@@ -1,0 +1,112 @@
+// Builds the filters by which an index finds the lines that may have a text or a level. The bot then reads each of them.
+import { at, type Json, type JsonObject, listAt, mapAt } from "../../core/json/json.ts";
+import type { LogLevel, LogSearchQuery } from "../../core/ports/log-search.ts";
+import { levelLetters, levelValues, levelWords, lowerLevelValues } from "../system/log-levels.ts";
+import { isAmong, shipperFields } from "./document.ts";
+import type { Layout } from "./layouts.ts";
+import { anyOf, exists } from "./query.ts";
+
+/** A server takes 1,024 clauses by default. */
+const maxFields = 60;
+const maxWords = 3;
+const maxWordLength = 40;
+
+export interface SearchedFields {
+  /** Those that hold a line's text or message. */
+  readonly texts: readonly string[];
+  /** Those and the keys of JSON lines. */
+  readonly all: readonly string[];
+  /** Those that are strings, with the indexes in which they are; null: in all. A pattern fails on any other type. */
+  readonly strings: ReadonlyMap<string, readonly string[] | null>;
+  readonly areAll: boolean;
+}
+
+/** `capabilities` is the answer of `_field_caps` for all fields. `seen` are those of the newest lines, which come first. */
+export function searchedFields(
+  capabilities: Json,
+  layout: Layout,
+  { textFields, seen }: { readonly textFields: readonly string[]; readonly seen: readonly string[] },
+): SearchedFields {
+  const fields = mapAt(capabilities, "fields");
+  const typesOf = (field: string) =>
+    Object.entries(mapAt(fields, field)).filter(([type]) => !/^(_|object|nested)/.test(type));
+  const stringTypesOf = (field: string) =>
+    typesOf(field).filter(([type, about]) => /text|keyword|wildcard/.test(type) && at(about, "searchable") === true);
+  const isValue = (field: string) => typesOf(field).length > 0;
+  const isString = (field: string) => stringTypesOf(field).length > 0;
+  const indexesOf = (field: string) =>
+    stringTypesOf(field).length === typesOf(field).length
+      ? null
+      : stringTypesOf(field).flatMap(([, about]) => listAt(about, "indices").map(String));
+  const isTwin = (field: string) => field.endsWith(".keyword") && isValue(field.replace(/\.keyword$/, ""));
+  const ofShipper = shipperFields(layout);
+  const own = Object.keys(fields).filter((one) => !one.startsWith("_") && !isTwin(one) && !isAmong(one, ofShipper));
+  const texts = [...new Set([...textFields, "msg"])].filter(isValue);
+  const wanted = [...new Set([...texts, ...seen, ...own.filter(isString), ...own])].filter(isValue);
+  const all = wanted.slice(0, maxFields);
+  const strings = new Map(all.filter(isString).map((field) => [field, indexesOf(field)]));
+  return { texts, all, strings, areAll: all.length === wanted.length };
+}
+
+/** Without `hasPatterns`, only whole words are found. Typed text is only ever a value, never a part of a query's syntax. */
+export function candidateFilters(
+  { text, level }: LogSearchQuery,
+  { levels }: Layout,
+  fields: SearchedFields,
+  hasPatterns: boolean,
+): readonly JsonObject[] {
+  // A keyword above its `ignore_above` is not in the index.
+  const unindexed = { bool: { must_not: fields.texts.map(exists) } };
+  const words = wordsIn(text);
+  const asWords = anyOf([matching(fields.all, text.toWellFormed(), "phrase"), unindexed]);
+  const asParts = words.map((word) => anyOf([...partFilters(word, fields), unindexed]));
+  const byLevel = (wanted: LogLevel): JsonObject => {
+    const inText = anyOf([...levelFilters(wanted, fields, hasPatterns), unindexed]);
+    const among = (values: readonly string[]) =>
+      levels.length === 0 ? [] : values.map((one) => matching(levels, one));
+    const lower = lowerLevelValues(wanted).filter((one) => /^(info|debug|warn)$/i.test(one));
+    return anyOf([...among(levelValues(wanted)), { bool: { filter: [inText], must_not: among(lower) } }]);
+  };
+  return [...(hasPatterns || words.length === 0 ? asParts : [asWords]), ...(level === null ? [] : [byLevel(level)])];
+}
+
+/** The longest pieces that an analyzer does not split. In scripts without blanks, each letter is one. */
+function wordsIn(text: string): readonly string[] {
+  const words = text.match(/[\p{Script=Latin}\p{Script=Cyrillic}\p{Script=Greek}0-9]+|\p{L}/gu) ?? [];
+  const longest = [...new Set(words)].toSorted((a, b) => b.length - a.length);
+  return longest.slice(0, maxWords).map((word) => word.slice(0, maxWordLength));
+}
+
+/** `lenient` passes over a field that can't hold the value, such as a number. */
+const matching = (fields: readonly string[], query: string, type = "best_fields"): JsonObject =>
+  fields.length === 0 ? { match_none: {} } : { multi_match: { fields, query, type, lenient: true } };
+
+function onString({ strings }: SearchedFields, field: string, kind: "wildcard" | "regexp", value: string) {
+  const indexes = strings.get(field);
+  if (indexes === undefined) return [];
+  const query = { [kind]: { [field]: { value, case_insensitive: true } } };
+  return [indexes === null ? query : { bool: { filter: [{ terms: { _index: indexes } }, query] } }];
+}
+
+function partFilters(word: string, fields: SearchedFields): readonly JsonObject[] {
+  const { all, strings, texts } = fields;
+  // The server ignores the case of ASCII letters only.
+  const forms = /^\w+$/.test(word) ? [word] : [...new Set([word, word.toLowerCase()])];
+  const others = all.filter((field) => strings.get(field) !== null);
+  const isNamedSo = (field: string) => !texts.includes(field) && field.toLowerCase().includes(word.toLowerCase());
+  return [
+    ...all.flatMap((field) => forms.flatMap((form) => onString(fields, field, "wildcard", `*${form}*`))),
+    matching(others, word),
+    ...all.filter(isNamedSo).map(exists),
+  ];
+}
+
+/** The standard analyzer keeps `ERROR:root:failed` and `production.ERROR` as one word. */
+function levelFilters(level: LogLevel, fields: SearchedFields, hasPatterns: boolean) {
+  const words = levelWords(level);
+  const letters = levelLetters(level);
+  const afterColour = "(.*[^a-z])?[0-9]+m";
+  const value = `(.*[^a-z]|${afterColour})?(${words.join("|")})([^a-z].*)?|[${letters}${letters.toLowerCase()}][0-9]{4}( .*)?`;
+  const byPattern = hasPatterns ? fields.texts.flatMap((field) => onString(fields, field, "regexp", value)) : [];
+  return [matching(fields.texts, words.join(" ")), ...byPattern];
+}

@@ -1,0 +1,110 @@
+// Turns a document back into the line that its program wrote, and says whether that line has a text.
+import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import type { LogLine } from "../../core/ports/log-search.ts";
+import { type Origin, originOf } from "../system/log-origin.ts";
+import { literalPattern } from "../system/log-search.ts";
+import type { Layout } from "./layouts.ts";
+
+export interface StoredLine extends LogLine, Origin {
+  readonly id: string;
+  readonly levels: readonly string[];
+  /** The document without what the shipper added. */
+  readonly own: JsonObject;
+  /** The same without the field that `text` is from. Empty if `text` is all of it. */
+  readonly keys: JsonObject;
+}
+
+const ofAll = ["kubernetes", "@timestamp", "stream", "data_stream"];
+/** What each shipper adds to a line, by its namespace field. */
+const added: readonly (readonly [RegExp, readonly string[]])[] = [
+  [/^kubernetes[._]namespace_name$/, ["_p", "logtag", "docker", "tag"]],
+  [/^kubernetes\.pod_namespace$/, ["file", "source_type", "timestamp_end"]],
+  [
+    /^kubernetes\.namespace$/,
+    ["agent", "cloud", "container", "ecs", "elastic_agent", "event", "host", "input", "orchestrator"],
+  ],
+  [/^kubernetes\.namespace$/, ["log.file", "log.offset", "log.flags"]],
+  [/k8s/, ["resource", "Resource", "scope", "Scope", "instrumentationScope", "schemaUrl", "severity"]],
+  [/k8s/, ["observedTimestamp", "observed_timestamp", "attributes.log", "attributes.logtag", "attributes.data_stream"]],
+];
+
+/** The fields that are no part of the line. */
+export function shipperFields({ namespace, pod, cluster, time }: Layout): readonly string[] {
+  const own = added.flatMap(([pattern, fields]) => (pattern.test(namespace) ? fields : []));
+  return [...ofAll, ...own, namespace, pod, time, cluster ?? "cluster"];
+}
+
+const isBelow = (field: string, above: string): boolean => field[above.length] === "." && field.startsWith(above);
+
+export const isAmong = (field: string, fields: readonly string[]): boolean =>
+  fields.some((one) => field === one || isBelow(field, one));
+
+/** A field `a.b` may be written as one key or as two. */
+function without(object: JsonObject, fields: readonly string[], above = ""): JsonObject {
+  const entries = Object.entries(object).flatMap(([key, value]): (readonly [string, Json])[] => {
+    const path = `${above}${key}`;
+    if (isAmong(path, fields)) return [];
+    if (!isJsonObject(value) || !fields.some((one) => isBelow(one, path))) return [[key, value]];
+    const rest = without(value, fields, `${path}.`);
+    return Object.keys(rest).length === 0 ? [] : [[key, rest]];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Each value that is no object, with its field. */
+export function leavesOf(value: Json, path = ""): readonly (readonly [string, Json])[] {
+  if (Array.isArray(value)) return (value as readonly Json[]).flatMap((one) => leavesOf(one, path));
+  if (!isJsonObject(value)) return [[path, value]];
+  return Object.entries(value).flatMap(([key, inner]) => leavesOf(inner, path === "" ? key : `${path}.${key}`));
+}
+
+/** The fields that a hit must come with. */
+export function placeFields({ namespace, otherNamespaces, pod, cluster, levels }: Layout): readonly string[] {
+  return [namespace, ...otherNamespaces, pod, ...(cluster === null ? [] : [cluster]), ...levels].map(baseField);
+}
+
+export const baseField = (field: string): string => field.replace(/\.keyword$/, "");
+
+/** Returns the reader of a layout's hits. */
+export function lineReader(layout: Layout, textFields: readonly string[]): (hit: Json) => StoredLine {
+  const ofShipper = shipperFields(layout).filter((field) => !textFields.some((one) => isAmong(one, [field])));
+  return (hit) => lineOf(hit, without(mapAt(hit, "_source"), ofShipper), layout, textFields);
+}
+
+function lineOf(hit: Json, own: JsonObject, layout: Layout, textFields: readonly string[]): StoredLine {
+  const values = (field: string) => listAt(hit, "fields", baseField(field)).map(String);
+  // A line that names two namespaces belongs to neither.
+  const whole = (field: string): string =>
+    [...new Set([field, ...(field === layout.namespace ? layout.otherNamespaces : [])].flatMap(values))].join();
+  const leaves = leavesOf(own);
+  const [field, text] =
+    textFields.flatMap((name) => leaves.filter(([path, value]) => path === name && typeof value === "string"))[0] ?? [];
+  const isEmpty = Object.keys(own).length === 0;
+  return {
+    ...originOf(whole, layout),
+    id: `${textAt(hit, "_index")}/${textAt(hit, "_id")}`,
+    atMs: Math.floor(Number(at(hit, "fields", layout.time, 0))),
+    pod: whole(layout.pod),
+    levels: layout.levels.flatMap(values),
+    // A shipper that merges a JSON line into the document leaves no field with all of it.
+    text: field === undefined ? (isEmpty ? "" : JSON.stringify(own)) : String(text),
+    own,
+    // Beside a text, `time` is the container runtime's.
+    keys: field === undefined ? {} : without(own, [field, "time"]),
+  };
+}
+
+/** Returns a function that gives a line in a form that shows `typed`, or null if the line does not have it. */
+export function grepFor(typed: string): (line: StoredLine) => StoredLine | null {
+  const text = typed.trim();
+  const patternOf = (one: string) => new RegExp(literalPattern(one), "iu");
+  // The blanks between the keys of a JSON line are not kept.
+  const [asTyped, asJson] = [patternOf(text), patternOf(text.replaceAll('": ', '":').replaceAll(', "', ',"'))];
+  return (line) => {
+    if (asTyped.test(line.text) || asJson.test(line.text)) return line;
+    if (Object.keys(line.keys).length === 0) return null;
+    // The name of the text's own field is mostly the shipper's, so it counts only where JSON is typed.
+    const json = JSON.stringify(text.includes('"') ? line.own : line.keys);
+    return asTyped.test(json) || asJson.test(json) ? { ...line, text: JSON.stringify(line.own) } : null;
+  };
+}

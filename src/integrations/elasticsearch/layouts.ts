@@ -1,0 +1,109 @@
+// Finds out for each index which fields hold a line's time, namespace and pod.
+// Source: elastic.co/docs/api/doc/elasticsearch, “Get the field capabilities”.
+import { type Json, listAt, mapAt } from "../../core/json/json.ts";
+import type { LogSearchResult } from "../../core/ports/log-search.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { type Fields, layoutsAmong, levelsAmong, type NamedFields } from "../system/log-fields.ts";
+
+export interface Layout extends Fields {
+  /** What is searched, as configured. */
+  readonly pattern: string;
+  /** Those of the pattern that have this layout; null: all. */
+  readonly indexes: readonly string[] | null;
+  readonly time: string;
+  /** The time fields that come before this one, and that its lines therefore lack. */
+  readonly earlierTimes: readonly string[];
+  /** The other fields of the index that only a shipper writes a namespace to. */
+  readonly otherNamespaces: readonly string[];
+}
+
+/** Vector writes `timestamp` unless it writes to a data stream. */
+export const usualTimes = ["@timestamp", "timestamp"];
+/** Container runtimes and many programs write this one besides, so it counts only in an index without the others. */
+export const lastTime = "time";
+
+export interface Asked {
+  readonly title: string;
+  readonly pattern: string;
+  readonly named: NamedFields;
+  readonly timeField: string | undefined;
+}
+
+/** `capabilities` is the answer of `_field_caps` with `include_unmapped`. */
+export function layoutsIn(capabilities: Json, asked: Asked): LogSearchResult<readonly Layout[]> | Refusal {
+  const { title, pattern, named } = asked;
+  const all = listAt(capabilities, "indices").map(String);
+  if (all.length === 0) return noIndex(title, pattern);
+  const types = typesByIndex(capabilities, all);
+  const known = new Set([...types.values()].flatMap((fields) => [...fields.keys()]));
+  const ofAll = layoutsAmong(title, { known, are: "keys" }, named);
+  if (isRefusal(ofAll)) return ofAll;
+  const levels = levelsAmong(known, named);
+  // An index that has none of the fields has no line yet.
+  const each = [...types]
+    .filter(([, fields]) => fields.size > 0)
+    .map(([index, fields]) => ({ index, layouts: layoutsOfIndex(fields, asked) }));
+  const unfit = each.flatMap(({ layouts }) => (isRefusal(layouts) ? [layouts] : []));
+  const fit = each.flatMap(({ index, layouts }) =>
+    isRefusal(layouts) ? [] : layouts.map((layout) => ({ index, layout })),
+  );
+  const found = [...Map.groupBy(fit, ({ layout }) => JSON.stringify(layout)).values()].flatMap((same) => {
+    const indexes = same.length === all.length ? null : same.map(({ index }) => index);
+    return same.slice(0, 1).map(({ layout }) => ({ ...layout, levels, pattern, indexes }));
+  });
+  if (found.length === 0) return unfit[0] ?? noIndex(title, pattern);
+  return { found, warnings: [...Map.groupBy(unfit, ({ message }) => message).values()].map(unsearched) };
+}
+
+/** Index → field → type. */
+function typesByIndex(capabilities: Json, all: readonly string[]): ReadonlyMap<string, ReadonlyMap<string, string>> {
+  const types = new Map(all.map((index) => [index, new Map<string, string>()]));
+  for (const [field, byType] of Object.entries(mapAt(capabilities, "fields")))
+    for (const [type, about] of Object.entries(mapAt(byType))) {
+      if (["unmapped", "object", "nested"].includes(type)) continue;
+      // The indexes are listed only where they differ.
+      const listed = listAt(about, "indices").map(String);
+      for (const index of listed.length === 0 ? all : listed) types.get(index)?.set(field, type);
+    }
+  return types;
+}
+
+function layoutsOfIndex(types: ReadonlyMap<string, string>, { title, named, timeField }: Asked) {
+  // A line without the level field has its level in its text.
+  const { level: _level, ...place } = named;
+  const layouts = layoutsAmong(title, { known: new Set(types.keys()), are: "keys" }, place);
+  if (isRefusal(layouts)) return layouts;
+  const dates = (fields: readonly string[]) => fields.filter((field) => types.get(field)?.startsWith("date"));
+  const usual = dates(usualTimes).length > 0 ? usualTimes : [lastTime];
+  const times = dates(timeField === undefined ? usual : [timeField]);
+  if (times.length === 0) return noTime(title, timeField);
+  const ofShippers = layouts.map(({ namespace }) => namespace).filter((field) => field.startsWith("kubernetes."));
+  return layouts.flatMap((layout) =>
+    times.map((time, index) => ({
+      ...layout,
+      levels: [],
+      time,
+      earlierTimes: times.slice(0, index),
+      otherNamespaces: ofShippers.filter((field) => field !== layout.namespace),
+    })),
+  );
+}
+
+/** Gives no names: an index may be named after another team's namespace. */
+function unsearched(same: readonly Refusal[]): string {
+  const { message = "", hint = "" } = same[0] ?? {};
+  const why = message.replace(/ in its logs\.$/, " there.");
+  const indexes = same.length === 1 ? "1 index was" : `${same.length} indexes were`;
+  return `${indexes} not searched: ${why} ${hint.replace(/\.$/, ", or narrows index.")}`;
+}
+
+export function noIndex(title: string, pattern: string): Refusal {
+  const hint = "The admin of the bot names the indexes or data streams in the configuration, as index.";
+  return refuse("target-refuses", `${title} has no index that fits ${pattern}, or the bot may not see it.`, hint);
+}
+
+function noTime(title: string, field: string | undefined): Refusal {
+  const lacks = field === undefined ? "no date field that says a line's time" : `no date field “${field}”`;
+  const hint = "The admin of the bot names the right one in the configuration, as timeField.";
+  return refuse("target-refuses", `${title} has ${lacks} in its logs.`, hint);
+}

@@ -1,0 +1,152 @@
+// Finds the lines that have a text or a level. An index knows only words, so the bot reads lines and looks itself:
+// all of the newest, and of the older ones those that the index finds.
+import type { LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { tooLarge } from "../https/get.ts";
+import { levelTest } from "../system/log-levels.ts";
+import type { CountedGroup } from "../system/log-system.ts";
+import { candidateFilters, searchedFields } from "./candidates.ts";
+import { type Answer, type Client, forbidsPatterns, type Search } from "./client.ts";
+import { grepFor, leavesOf, type StoredLine } from "./document.ts";
+import type { Layout } from "./layouts.ts";
+import type { Scope } from "./query.ts";
+
+/** Read whatever they say. */
+export const newestLines = 2_000;
+/** Read of those that the index finds. */
+const candidateLines = 3_000;
+/** With a shipper's fields, a line takes up to some 5 kB of the 4 MB that an answer may have. */
+const pageSize = 500;
+const maxCalls = 12;
+/** The server's count stands in for the bot's own where at least this part of its lines were right. */
+const minPrecision = 0.9;
+
+export interface Scanning {
+  readonly client: Client;
+  readonly layout: Layout;
+  readonly textFields: readonly string[];
+  readonly sought: LogSearchQuery;
+}
+
+export interface Scanned extends LogSearchResult<readonly StoredLine[]> {
+  /** The older lines that were not read; null if there are none. */
+  readonly rest: { readonly search: Search; readonly isCountable: boolean } | null;
+}
+
+interface Read extends LogSearchResult<readonly StoredLine[]> {
+  /** The time of the oldest line that was read; null if there are no more. */
+  readonly stoppedAtMs: number | null;
+}
+
+export async function scan(scanning: Scanning): Promise<Scanned | Refusal> {
+  const { client, sought } = scanning;
+  let scope: Scope = sought;
+  let newest = await readUpTo(client, { scope, filters: [] }, newestLines);
+  const hasPatterns = !forbidsPatterns(newest);
+  if (!hasPatterns && sought.pods !== null) {
+    scope = { ...sought, pods: await client.podNames(sought, sought.pods) };
+    newest = await readUpTo(client, { scope, filters: [] }, newestLines);
+  }
+  if (isRefusal(newest)) return newest;
+  const found = matchesOf(sought, newest.found);
+  if (newest.stoppedAtMs === null) return { found, warnings: newest.warnings, rest: null };
+  const older = await scanOlder(scanning, { ...scope, untilMs: newest.stoppedAtMs + 1 }, newest.found, hasPatterns);
+  return { ...older, found: [...found, ...older.found], warnings: [...newest.warnings, ...older.warnings] };
+}
+
+async function scanOlder(
+  { client, layout, textFields, sought }: Scanning,
+  scope: Scope,
+  newest: readonly StoredLine[],
+  hasPatterns: boolean,
+): Promise<Scanned> {
+  const { title } = client;
+  const before = `before ${formatTime(scope.untilMs)}`;
+  const unsearched = (why: string): Scanned => ({
+    found: [],
+    warnings: [`Lines ${before} were not searched. ${why}`],
+    rest: { search: { scope, filters: [] }, isCountable: false },
+  });
+  const capabilities = await client.fields();
+  if (isRefusal(capabilities)) return unsearched(capabilities.message);
+  const seen = newest.flatMap(({ own }) => leavesOf(own).map(([field]) => field));
+  const fields = searchedFields(capabilities, layout, { textFields, seen });
+  const attempt = async (withPatterns: boolean) => {
+    const search = { scope, filters: candidateFilters(sought, layout, fields, withPatterns) };
+    return { search, withPatterns, read: await readUpTo(client, search, candidateLines) };
+  };
+  const first = await attempt(hasPatterns);
+  // Patterns are slow on a large index, and whole words are better than nothing.
+  const hasFailed = isRefusal(first.read) || first.read.warnings.length > 0;
+  const second = hasPatterns && hasFailed ? await attempt(false) : first;
+  // A shard that fails either way is no reason to do without them.
+  const isBetter =
+    isRefusal(first.read) || (!isRefusal(second.read) && `${second.read.warnings}` !== `${first.read.warnings}`);
+  const { search, withPatterns, read } = isBetter ? second : first;
+  if (isRefusal(read)) return unsearched(read.message);
+  const known = new Set(newest.map(({ id }) => id));
+  const fresh = read.found.filter(({ id }) => !known.has(id));
+  const found = matchesOf(sought, fresh);
+  const isForbidden = !hasPatterns || forbidsPatterns(first.read);
+  const why = isForbidden ? "has search.allow_expensive_queries off" : "did not finish the search for parts of words";
+  const hasFilters = search.filters.length > 0;
+  const warnings = [
+    ...read.warnings,
+    ...(withPatterns || !hasFilters
+      ? []
+      : [`In lines ${before} only whole words were found: ${title} ${why}. ${narrow}`]),
+    ...(read.stoppedAtMs === null ? [] : [`Lines before ${formatTime(read.stoppedAtMs)} were not read. ${narrow}`]),
+  ];
+  const misses = `parts of numbers and very long values${fields.areAll ? "" : ", and rare keys of JSON lines"}`;
+  const notes = withPatterns && hasFilters ? [`Lines ${before} were found by the index, which misses ${misses}.`] : [];
+  if (read.stoppedAtMs === null) return { found, warnings, notes, rest: null };
+  const rest = { ...search, scope: { ...scope, untilMs: read.stoppedAtMs } };
+  const isCountable = fresh.length > 0 && found.length >= minPrecision * fresh.length;
+  return { found, warnings, notes, rest: { search: rest, isCountable } };
+}
+
+const narrow = "To search all, name a workload or give a shorter --since.";
+const formatTime = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")} UTC`;
+
+function matchesOf({ text, level, pods }: LogSearchQuery, lines: readonly StoredLine[]): readonly StoredLine[] {
+  const [grep, isOfLevel] = [grepFor(text), level === null ? () => true : levelTest(level)];
+  // The server may not have been able to choose by pod.
+  const pattern = new RegExp(`^(?:${pods ?? ".*"})$`);
+  return lines
+    .filter((one) => pattern.test(one.pod) && isOfLevel(one.levels, one.text))
+    .flatMap((one) => grep(one) ?? []);
+}
+
+/** Reads page after page, and smaller pages where the lines are long. */
+async function readUpTo(client: Client, search: Search, max: number): Promise<Read | Refusal> {
+  // A line that arrives meanwhile moves the others, so some come twice.
+  const lines = new Map<string, StoredLine>();
+  const warnings = new Set<string>();
+  let [from, size, stoppedAtMs]: [number, number, number | null] = [0, pageSize, search.scope.untilMs - 1];
+  for (let calls = 0; calls < maxCalls && from < max && stoppedAtMs !== null; calls += 1) {
+    const page = await client.lines(search, { from, size });
+    if (isRefusal(page)) {
+      if (size === 1 || !page.message.includes(tooLarge)) return page;
+      size = Math.ceil(size / 10);
+      continue;
+    }
+    for (const line of page.found) lines.set(line.id, line);
+    for (const warning of page.warnings) warnings.add(warning);
+    from += size;
+    stoppedAtMs = page.found.length < size ? null : (page.found.at(-1)?.atMs ?? null);
+  }
+  return { found: [...lines.values()], warnings: [...warnings], stoppedAtMs };
+}
+
+/** Counts the lines that were read. The server counts the older ones, where it proved to find the right lines. */
+export async function countsOf(client: Client, { found, warnings, rest }: Scanned): Promise<Answer<CountedGroup>> {
+  const groups = found.map((line): CountedGroup => ({ origins: [line], counts: [[line.atMs, 1]] }));
+  if (rest === null) return { found: groups, warnings };
+  // A count without the older lines would look like a rise.
+  if (!rest.isCountable) return refuse("target-refuses", "The lines could not be counted.", narrow);
+  const older = await client.perMinute(rest.search);
+  if (isRefusal(older)) return older;
+  const { untilMs } = rest.search.scope;
+  const estimate = `The count before ${formatTime(untilMs)} is that of the index, and may be a little too high.`;
+  return { found: [...groups, ...older.found], warnings: [...warnings, ...older.warnings, estimate] };
+}
