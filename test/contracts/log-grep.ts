@@ -157,7 +157,8 @@ export function grepContract(name: string, { open, openWithoutPatterns, runs }: 
   test(`${name}: a level is found in a field and in a text, also among many newer lines`, async (t) => {
     const logs = await open(t, indexes);
     for (const namespace of ["quiet", "busy"]) {
-      const { found } = await search(logs, inPlace(namespace, { text: "disk", level: "error" }));
+      const { found, warnings } = await search(logs, inPlace(namespace, { text: "disk", level: "error" }));
+      assert.deepEqual(warnings, []);
       assert.deepEqual(found.map(({ text }) => text).toReversed(), leveled);
     }
   });

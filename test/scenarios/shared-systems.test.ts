@@ -107,8 +107,14 @@ test("with a cluster label", async (t) => {
     },
   );
 
-  await t.test("doctor has nothing against the labels", async () => {
-    assert.doesNotMatch(await doctor(testEnv.configFile), /clusterLabel|clusterAliases/);
+  await t.test("doctor has nothing against the labels, except that staging has no logs and no traces", async () => {
+    const said = await doctor(testEnv.configFile);
+    assert.doesNotMatch(said, /clusterLabel/);
+    assert.deepEqual(said.match(/\w+: Its label cluster has no value for \w+/g)?.sort(), [
+      "Loki: Its label cluster has no value for staging",
+      "Tempo: Its label cluster has no value for staging",
+    ]);
+    assert.equal(said.match(/clusterAliases/g)?.length, 2);
   });
 });
 

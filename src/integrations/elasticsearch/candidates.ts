@@ -105,8 +105,9 @@ function partFilters(word: string, fields: SearchedFields): readonly JsonObject[
 function levelFilters(level: LogLevel, fields: SearchedFields, hasPatterns: boolean) {
   const words = levelWords(level);
   const letters = levelLetters(level);
-  const afterColour = "(.*[^a-z])?[0-9]+m";
-  const value = `(.*[^a-z]|${afterColour})?(${words.join("|")})([^a-z].*)?|[${letters}${letters.toLowerCase()}][0-9]{4}( .*)?`;
+  // Word boundaries, and words that begin with another, would make the pattern slow to compile.
+  const starts = words.filter((word) => !words.some((other) => other !== word && word.startsWith(other)));
+  const value = `.*(${starts.join("|")}).*|[${letters}${letters.toLowerCase()}][0-9]{4}( .*)?`;
   const byPattern = hasPatterns ? fields.texts.flatMap((field) => onString(fields, field, "regexp", value)) : [];
   return [matching(fields.texts, words.join(" ")), ...byPattern];
 }

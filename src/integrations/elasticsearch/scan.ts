@@ -18,6 +18,8 @@ const candidateLines = 3_000;
 /** With a shipper's fields, a line takes up to some 5 kB of the 4 MB that an answer may have. */
 const pageSize = 500;
 const maxCalls = 12;
+/** A slow server gets no further call for the same lines after this time. */
+const maxReadMs = 30_000;
 /** The server's count stands in for the bot's own where at least this part of its lines were right. */
 const minPrecision = 0.9;
 
@@ -123,7 +125,8 @@ async function readUpTo(client: Client, search: Search, max: number): Promise<Re
   const lines = new Map<string, StoredLine>();
   const warnings = new Set<string>();
   let [from, size, stoppedAtMs]: [number, number, number | null] = [0, pageSize, search.scope.untilMs - 1];
-  for (let calls = 0; calls < maxCalls && from < max && stoppedAtMs !== null; calls += 1) {
+  const time = AbortSignal.timeout(maxReadMs);
+  for (let calls = 0; calls < maxCalls && !time.aborted && from < max && stoppedAtMs !== null; calls += 1) {
     const page = await client.lines(search, { from, size });
     if (isRefusal(page)) {
       if (size === 1 || !page.message.includes(tooLarge)) return page;

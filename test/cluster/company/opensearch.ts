@@ -77,7 +77,7 @@ const settings = (port: number, transport: number): readonly string[] => [
   "-Ethread_pool.estimated_time_interval=0",
 ];
 
-export function openSearchAt(url: string): OpenSearch {
+function openSearchAt(url: string): OpenSearch {
   const call: OpenSearch["call"] = async (method, path, body) => {
     const answer = await request(`${url}${path}`, {
       method,
