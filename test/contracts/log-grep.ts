@@ -23,7 +23,7 @@ const word = fc.constantFrom(
     "10.0.3.17:5432",
     "can't",
     "Größe",
-    "ошибка",
+    "Ошибка",
     "接続失敗",
     "C:\\temp",
     "a*b",
@@ -161,6 +161,13 @@ export function grepContract(name: string, { open, openWithoutPatterns, runs }: 
       assert.deepEqual(warnings, []);
       assert.deepEqual(found.map(({ text }) => text).toReversed(), leveled);
     }
+  });
+
+  test(`${name}: letters beyond ASCII are found in any case, also in a keyword among many newer lines`, async (t) => {
+    const sought = inPlace("busy", { text: "оШИБК" });
+    const { times } = await search(await open(t, indexes), sought);
+    assert.deepEqual(times, grep(sought));
+    assert.ok(times.length > 0);
   });
 
   test(`${name}: a key that is a number in one index and a text in another is searched in both`, async (t) => {

@@ -56,10 +56,11 @@ export function candidateFilters(
   hasPatterns: boolean,
 ): readonly JsonObject[] {
   // A keyword above its `ignore_above` is not in the index.
-  const unindexed = { bool: { must_not: fields.texts.map(exists) } };
+  const unindexed = { bool: { must_not: fields.all.filter((one) => !levels.includes(one)).map(exists) } };
   const words = wordsIn(text);
-  const asWords = anyOf([matching(fields.all, text.toWellFormed(), "phrase"), unindexed]);
-  const asParts = words.map((word) => anyOf([...partFilters(word, fields), unindexed]));
+  const byText = hasPatterns
+    ? { bool: { filter: words.map((word) => anyOf(partFilters(word, fields))) } }
+    : matching(fields.all, text.toWellFormed(), "phrase");
   const byLevel = (wanted: LogLevel): JsonObject => {
     const inText = anyOf([...levelFilters(wanted, fields, hasPatterns), unindexed]);
     const among = (values: readonly string[]) =>
@@ -67,7 +68,7 @@ export function candidateFilters(
     const lower = lowerLevelValues(wanted).filter((one) => /^(info|debug|warn)$/i.test(one));
     return anyOf([...among(levelValues(wanted)), { bool: { filter: [inText], must_not: among(lower) } }]);
   };
-  return [...(hasPatterns || words.length === 0 ? asParts : [asWords]), ...(level === null ? [] : [byLevel(level)])];
+  return [...(words.length === 0 ? [] : [anyOf([byText, unindexed])]), ...(level === null ? [] : [byLevel(level)])];
 }
 
 /** The longest pieces that an analyzer does not split. In scripts without blanks, each letter is one. */
@@ -91,11 +92,14 @@ function onString({ strings }: SearchedFields, field: string, kind: "wildcard" |
 function partFilters(word: string, fields: SearchedFields): readonly JsonObject[] {
   const { all, strings, texts } = fields;
   // The server ignores the case of ASCII letters only.
-  const forms = /^\w+$/.test(word) ? [word] : [...new Set([word, word.toLowerCase()])];
+  const inAnyCase = [...word].map((letter) => `[${letter}${letter.toLowerCase()}${letter.toUpperCase()}]`).join("");
+  const [kind, value] = /^\w+$/.test(word)
+    ? (["wildcard", `*${word}*`] as const)
+    : (["regexp", `.*${inAnyCase}.*`] as const);
   const others = all.filter((field) => strings.get(field) !== null);
   const isNamedSo = (field: string) => !texts.includes(field) && field.toLowerCase().includes(word.toLowerCase());
   return [
-    ...all.flatMap((field) => forms.flatMap((form) => onString(fields, field, "wildcard", `*${form}*`))),
+    ...all.flatMap((field) => onString(fields, field, kind, value)),
     matching(others, word),
     ...all.filter(isNamedSo).map(exists),
   ];
@@ -109,5 +113,7 @@ function levelFilters(level: LogLevel, fields: SearchedFields, hasPatterns: bool
   const starts = words.filter((word) => !words.some((other) => other !== word && word.startsWith(other)));
   const value = `.*(${starts.join("|")}).*|[${letters}${letters.toLowerCase()}][0-9]{4}( .*)?`;
   const byPattern = hasPatterns ? fields.texts.flatMap((field) => onString(fields, field, "regexp", value)) : [];
-  return [matching(fields.texts, words.join(" ")), ...byPattern];
+  // The text of a JSON line is all its keys and values.
+  const byKey = fields.all.filter((field) => field.split(".").some((key) => words.includes(key.toLowerCase())));
+  return [matching(fields.all, words.join(" ")), ...byKey.map(exists), ...byPattern];
 }

@@ -51,7 +51,9 @@ export function layoutsIn(capabilities: Json, asked: Asked): LogSearchResult<rea
     const indexes = same.length === all.length ? null : same.map(({ index }) => index);
     return same.slice(0, 1).map(({ layout }) => ({ ...layout, levels, pattern, indexes }));
   });
-  if (found.length === 0) return unfit[0] ?? noIndex(title, pattern);
+  // An index that lacks only the time is the nearest to being searched.
+  const nearest = unfit.find(({ hint }) => hint.includes("timeField")) ?? unfit[0];
+  if (found.length === 0) return nearest ?? noIndex(title, pattern);
   return { found, warnings: [...Map.groupBy(unfit, ({ message }) => message).values()].map(unsearched) };
 }
 

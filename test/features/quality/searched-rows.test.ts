@@ -21,7 +21,11 @@ const found = ({ text, pods }: LogSearchQuery) =>
 
 const system: LogSystem = {
   title: "Logs",
-  fieldNames: async () => ["namespace", "pod", "message", "level"],
+  layouts: async () => ({
+    found: [{ namespace: "namespace", pod: "pod", levels: ["level"], cluster: null, earlier: null }],
+    warnings: [],
+  }),
+  layoutsLastMs: 0,
   lines: async (sought, _fields, max) => ({ found: found(sought).slice(0, max), warnings: [] }),
   perMinute: async () => ({ found: [], warnings: [] }),
   patterns: async (sought) => ({
