@@ -117,7 +117,13 @@ const typed = fc
   .filter((text) => text !== "");
 
 const inPlace = (namespace: string, more: Partial<LogSearchQuery>): LogSearchQuery => ({
-  ...{ text: "", level: null, namespace, cluster: { label: "cluster", values: ["eu"] }, pods: null, fromMs, untilMs },
+  text: "",
+  level: null,
+  namespace,
+  cluster: { label: "cluster", values: ["eu"] },
+  pods: null,
+  fromMs,
+  untilMs,
   ...more,
 });
 

@@ -12,7 +12,11 @@ const untilMs = Date.UTC(2026, 0, 5);
 const time = new Date(untilMs - 60_000).toISOString();
 
 const line = (text: string, more: Partial<PodLine> = {}): PodLine => ({
-  ...{ atMs: untilMs - 60_000, namespace: "billing", pod: "api-0", cluster: "eu", text },
+  atMs: untilMs - 60_000,
+  namespace: "billing",
+  pod: "api-0",
+  cluster: "eu",
+  text,
   ...more,
 });
 const index = (name: string, ...documents: readonly JsonObject[]): Index => ({ name, mapping: "dynamic", documents });

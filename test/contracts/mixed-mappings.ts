@@ -32,7 +32,10 @@ function indexesIn(mappings: readonly Mapping[]): readonly Index[] {
     documents: places.map(([namespace, pod, cluster], index) =>
       shippers.filebeat({
         atMs: untilMs - 60_000 + number * places.length + index,
-        ...{ namespace, pod, cluster, level: "ERROR" },
+        namespace,
+        pod,
+        cluster,
+        level: "ERROR",
         text: `${namespace} ${pod} ${cluster} ${mapping}`,
       }),
     ),
