@@ -40,7 +40,7 @@ function linesInMinute(minute: number, released: number, fixed: number): readonl
   ];
 }
 
-const [cart, search] = ["cart-5b8d7c9f6d-m4k2p", "search-7f6b9d8c5b-w9n4t"];
+const [cart, search] = ["cart-0", "search-7f6b9d8c5b-w9n4t"];
 
 /** Each team logs in its own way: Java with a stack trace, Go as JSON, Python, and klog. */
 const untidy: readonly Said[] = [
