@@ -42,6 +42,8 @@ export type JsonAnswer =
 
 const timeoutMs = 8_000;
 const maxBytes = 4_000_000;
+const askForLess =
+  "Nothing was done. The bot reads no more than that, so ask for less, such as a shorter time or fewer things, or tell whoever runs it.";
 
 export interface JsonRequest {
   readonly method: CallOptions["method"];
@@ -181,11 +183,8 @@ export class JsonApi {
 
   unreachable(why: string): Refusal {
     const { system } = this.#settings;
-    return refuse(
-      "target-unreachable",
-      `${system} cannot be asked: ${why}.`,
-      "Nothing was done. Try again in a moment.",
-    );
+    const hint = why.includes(tooLarge) ? askForLess : "Nothing was done. Try again in a moment.";
+    return refuse("target-unreachable", `${system} cannot be asked: ${why}.`, hint);
   }
 
   says(why: string): Refusal {
@@ -212,13 +211,18 @@ export class JsonApi {
   /** Callers that asked for many things ask for fewer after `tooLarge`. That helps with values, not with depth. */
   #overLimit({ problem, limit }: JsonProblem): JsonAnswer {
     const why = limit === "values" ? `${tooLarge} the bot reads: it ${problem}` : `its answer ${problem}`;
-    const hint = "Nothing was done. Ask for less, or tell whoever runs it.";
-    return { kind: "refused", refusal: { ...this.unreachable(why), hint }, why };
+    return { kind: "refused", refusal: { ...this.unreachable(why), hint: askForLess }, why };
   }
 
   #refusalOf({ status, retryAfter, says }: { status: number; retryAfter: string; says: string }) {
     const no = (why: string) => ({ refusal: this.says(why), why, status, says });
     const away = (why: string) => ({ refusal: this.unreachable(why), why, status, says });
+    // Loki, Mimir, Cortex and Tempo say so when they get no X-Scope-OrgID (grafana/dskit, user/id.go).
+    if (/\bno org id\b/.test(says)) {
+      const refused = no("it wants a tenant");
+      const hint = "The admin of the bot names it in the configuration, as tenant.";
+      return { ...refused, refusal: { ...refused.refusal, hint } };
+    }
     if (status === 401) return no("it does not accept the bot's credential");
     if (status === 429 || (status === 403 && retryAfter !== ""))
       return away(`it is asked too often${retryAfter === "" ? "" : `, try again in ${retryAfter} s`}`);
