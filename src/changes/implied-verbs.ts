@@ -1,7 +1,7 @@
 // Derives the basic verbs that a plan's calls imply, so that their policy rules apply too.
 // An eviction is `delete` and a new image is `set image`, whichever verb made the plan.
 import { at, type Json } from "../core/json/json.ts";
-import { exactName } from "../core/kube/kube.ts";
+import { exactName, fullName } from "../core/kube/kube.ts";
 import type { Implied, Place } from "../core/policy/policy.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import type { Invocation, Plan, TypedObject } from "../core/records/plan.ts";
@@ -34,18 +34,29 @@ export function impliedByPlan(
   environmentOf: (cluster: string) => string,
 ): readonly Implied[] {
   const objects = changes.flatMap((one) => (one.kind === "release" ? one.objects : one.kind === "object" ? [one] : []));
-  const ofCalls = objects.flatMap((change) => {
-    const others = commandsFor(change, asked.intent, typedObjects).filter(({ verb }) => verb !== asked.verb);
-    return others.map((one) => ({ ...one, places: placesOfChange(change, environmentOf(change.object.cluster)) }));
+  const typed = typedObjects.filter(({ runBy }) => runBy === undefined);
+  const placeOfTyped = ({ object, labels }: TypedObject): Place => ({
+    ...placeOf(object),
+    environment: environmentOf(object.cluster),
+    ...(labels === null ? { labels: {}, labelsKnown: false } : { labels }),
   });
-  const typedPlaces = typedObjects.map(
-    ({ object, labels }): Place => ({
-      ...placeOf(object),
-      environment: environmentOf(object.cluster),
-      ...(labels === null ? { labels: {}, labelsKnown: false } : { labels }),
-    }),
-  );
-  return withTypedPlaces(ofCalls, asked, typedPlaces);
+  const ofCalls = objects.flatMap((change) => {
+    const others = commandsFor(change, asked.intent, typed).filter(({ verb }) => verb !== asked.verb);
+    const places = placesOfChange(change, environmentOf(change.object.cluster));
+    return others.map((one) => ({ ...one, places }));
+  });
+  // What happens to a Rollout's pods counts as happening to the Deployment in its workloadRef.
+  const ofDeployments = typedObjects.flatMap((deployment) => {
+    const change = objects.find(({ object }) => fullName(object) === deployment.runBy);
+    if (change === undefined) return [];
+    const places = placesOfChange(change, "").map((place) => ({ ...place, ...placeOfTyped(deployment) }));
+    return [asked, ...commandsFor(change, asked.intent, typed)].map(({ verb, args }) => ({
+      verb,
+      args: args.target === undefined ? args : { ...args, target: exactName(deployment.object) },
+      places,
+    }));
+  });
+  return [...withTypedPlaces(ofCalls, asked, typed.map(placeOfTyped)), ...ofDeployments];
 }
 
 /**

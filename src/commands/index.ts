@@ -22,6 +22,7 @@ import { qualityVerbs } from "./quality/index.ts";
 import { queryClusterVerbs } from "./query-clusters/index.ts";
 import { auditVerbs } from "./record/index.ts";
 import { requests } from "./requests/index.ts";
+import { withRunByNote } from "./rollouts/argo/run-by-note.ts";
 import { rolloutVerbs } from "./rollouts/index.ts";
 import { runbookVerbs } from "./runbooks/index.ts";
 import { secretVerbs } from "./secrets/index.ts";
@@ -51,6 +52,9 @@ function withPlotMarks(verb: AnyAction): AnyAction {
   return those === undefined ? verb : withMarks(verb, those);
 }
 
+const withRolloutNote = (verb: AnyAction): AnyAction =>
+  ["metrics", "dashboards"].includes(verb.name) ? withRunByNote(verb) : verb;
+
 /**
  * The verb groups in display order. `AnyAction` erases each verb's own types; only dispatch calls them, with the ports
  * that they ask for.
@@ -79,7 +83,10 @@ export const verbGroups: readonly VerbGroup[] = withUniqueVerbNames([
   qualityVerbs,
   ...systems.filter((system) => system.verbs.length > 0),
   { title: "Help", verbs: [help] },
-] as unknown as readonly VerbGroup[]).map((group) => ({ ...group, verbs: group.verbs.map(withPlotMarks) }));
+] as unknown as readonly VerbGroup[]).map((group) => ({
+  ...group,
+  verbs: group.verbs.map(withPlotMarks).map(withRolloutNote),
+}));
 
 const all = verbGroups.flatMap((group) => group.verbs);
 

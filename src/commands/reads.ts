@@ -1,6 +1,8 @@
 // Lists what each verb reads in a cluster. A bot that impersonates nobody needs these rights itself.
 
 import type { AnyAction } from "../core/verbs/action.ts";
+import type { TargetSpec } from "../core/verbs/params.ts";
+import { rolloutResource, takesRollouts } from "../kubernetes/argo-rollout.ts";
 
 /** `RESOURCE[.GROUP][/SUBRESOURCE]`, such as `deployments.apps/scale`. */
 type Resource = string;
@@ -144,6 +146,9 @@ export const isHelmVerb = ({ name }: AnyAction): boolean => name.startsWith("hel
 export const readsListed = ({ name, access = [] }: AnyAction): boolean =>
   ["get", "describe", "diff", "events", "diagnose"].includes(name) || access.some((rule) => "listed" in rule);
 
+const kindsOf = (target: TargetSpec): readonly Resource[] =>
+  target.scope !== "place" && takesRollouts(target) ? [...target.kinds, rolloutResource] : target.kinds;
+
 export function readsOf(verb: AnyAction): readonly Resource[] {
   const { name, params, showsKinds = [], access = [] } = verb;
   if (!verb.needs.includes("clusters")) return [];
@@ -154,7 +159,7 @@ export function readsOf(verb: AnyAction): readonly Resource[] {
     return [`${rule.resource}${rule.group && `.${rule.group}`}${rule.subresource ? `/${rule.subresource}` : ""}`];
   });
   return [
-    ...Object.values(params).flatMap(({ target }) => target?.kinds ?? []),
+    ...Object.values(params).flatMap(({ target }) => (target === undefined ? [] : kindsOf(target))),
     ...showsKinds,
     ...written,
     ...(access.length === 0 || isGrant ? [] : [...owners, "rollouts.argoproj.io"]),

@@ -7,7 +7,6 @@ import type { Clusters } from "../core/ports/clusters.ts";
 import type { SimulatedCommand } from "../core/ports/requests.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import type { CommandContext } from "../core/verbs/context.ts";
-import { rolloutResource } from "../kubernetes/argo-rollout.ts";
 import { checkEverAllowed } from "./decide/ever-allowed.ts";
 import type { ExecutionDeps } from "./handling.ts";
 import { type Invoked, invoke } from "./parse/invoke.ts";
@@ -48,7 +47,7 @@ export async function invokeCanI(
   const asked = [...verbs.values()].find(({ name }) => name.replaceAll(" ", "-") === word);
   const [own, theirs] = [action.params.target, asked?.params.target?.target];
   if (own?.target === undefined || theirs === undefined) return invoke(clusters, parsed, context);
-  const otherwise = theirs.otherwise ?? (asked?.name === "rollback" ? [rolloutResource] : []);
+  const otherwise = theirs.otherwise ?? [];
   const params = { ...action.params, target: { ...own, target: { ...own.target, kinds: theirs.kinds, otherwise } } };
   const found = await invoke(clusters, { ...parsed, action: { ...action, params } }, context);
   return isRefusal(found) && found.code !== "ambiguous-target" ? invoke(clusters, parsed, context) : found;

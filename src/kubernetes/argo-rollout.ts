@@ -5,6 +5,10 @@ export const rolloutResource = "rollouts.argoproj.io";
 export const rolloutRevision = "rollout.argoproj.io/revision";
 export const rolloutHash = "rollouts-pod-template-hash";
 
+/** A verb that takes a Deployment takes a Rollout too. Without `kinds`, it takes every kind. */
+export const takesRollouts = ({ kinds }: { readonly kinds: readonly string[] }): boolean =>
+  kinds.length === 0 || kinds.includes("deployments.apps");
+
 export interface RolloutState {
   readonly revision: number;
   readonly hash: string;

@@ -40,8 +40,11 @@ const guarded: Readonly<Record<string, readonly string[]>> = {
   batch: ["jobs", "cronjobs"],
   autoscaling: ["horizontalpodautoscalers"],
   policy: ["poddisruptionbudgets"],
-  // A rollout is promoted through its status.
-  "argoproj.io": [...scaled("rollouts"), "rollouts/status"],
+  // A Rollout is promoted through its status. From the others, its exempt controller makes pods and Jobs.
+  "argoproj.io": [...scaled("rollouts"), "rollouts/status", "experiments", "analysisruns", "analysistemplates"],
+  // Their controllers are exempt too, and apply whatever these name.
+  "kustomize.toolkit.fluxcd.io": ["kustomizations"],
+  "helm.toolkit.fluxcd.io": ["helmreleases"],
   "rbac.authorization.k8s.io": ["roles", "rolebindings"],
   "networking.k8s.io": ["ingresses", "networkpolicies"],
   "discovery.k8s.io": ["endpointslices"],

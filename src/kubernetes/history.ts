@@ -180,6 +180,7 @@ function revisionOf(source: JsonObject, revision: number, template: JsonObject, 
 
 /** The revision for which a ReplicaSet with these annotations was created, or "": an undo gives an old one a new number. */
 export function firstRevisionOf(annotations: JsonObject): string {
-  const [first] = textAt(annotations, "deployment.kubernetes.io/revision-history").split(",");
-  return first || textAt(annotations, revisionAnnotation);
+  const owner = Object.hasOwn(annotations, revisionAnnotation) ? "deployment.kubernetes.io" : "rollout.argoproj.io";
+  const [first] = textAt(annotations, `${owner}/revision-history`).split(",");
+  return first || textAt(annotations, `${owner}/revision`);
 }

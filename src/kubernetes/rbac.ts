@@ -120,6 +120,7 @@ export const cacheRules = ({
     verbs: ["list", "watch"],
   },
   { apiGroups: ["apps"], resources: ["daemonsets", "deployments", "statefulsets"], verbs: ["list", "watch"] },
+  { apiGroups: ["argoproj.io"], resources: ["rollouts"], verbs: ["list", "watch"] },
   { apiGroups: ["cert-manager.io"], resources: ["certificates"], verbs: ["list", "watch"] },
   { apiGroups: [""], resources: ["namespaces"], verbs: ["list"] },
   { apiGroups: [""], resources: ["namespaces"], resourceNames: ["kube-system"], verbs: ["get"] },

@@ -2,6 +2,7 @@
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Because, Place, Question } from "../../core/policy/policy.ts";
+import { asDeployments } from "./as-deployments.ts";
 import { type Condition, combineConditions, type Holds, holdsAs, type Stance } from "./condition.ts";
 import { agentConditions } from "./match-agent.ts";
 import { ifConditions } from "./match-if.ts";
@@ -19,6 +20,10 @@ export interface Matched {
   /** The places where no condition certainly fails. */
   readonly possibly: ReadonlySet<number>;
   readonly because: readonly Because[];
+  /** How it would match if each Rollout were a Deployment. Absent where that makes no difference. */
+  readonly ofDeployments?: Matched;
+  /** Those of `places` that match only for that reason. */
+  readonly onlyAsDeployment?: ReadonlySet<number>;
 }
 
 /** Which of the question's places the rule matches; the conditions that ask about no place must hold as well. */
@@ -30,6 +35,35 @@ export function matchQuestion(
   /** Conditions that depend on more of the rule than its `when`. */
   more: (place: Place) => readonly Condition[] = () => [],
 ): Matched {
+  const own = matchAsAsked({ name, match, stance, more }, given);
+  const rewritten = asDeployments(match, given);
+  if (rewritten === null) return own;
+  const matched = { ...own, ofDeployments: matchAsAsked({ name, match, stance, more }, rewritten) };
+  return stance === "permits" ? matched : withRollouts(name, matched);
+}
+
+/** Adds the Rollouts that the rule would match as Deployments. It does not match them surely, so it allows nothing there. */
+export function withRollouts(name: string, matched: Matched): Matched {
+  const { ofDeployments: other } = matched;
+  const added = new Set([...(other?.places ?? [])].filter((index) => !matched.places.has(index)));
+  if (other === undefined || added.size === 0) return matched;
+  const note = { rule: name, says: "what restricts a Deployment also restricts a Rollout", holds: true, of: [] };
+  return {
+    ...matched,
+    places: new Set([...matched.places, ...added]),
+    onlyAsDeployment: added,
+    because: [note, ...other.because],
+  };
+}
+
+interface Matching {
+  readonly name: string;
+  readonly match: Match;
+  readonly stance: Stance;
+  readonly more: (place: Place) => readonly Condition[];
+}
+
+function matchAsAsked({ name, match, stance, more }: Matching, given: Question): Matched {
   const question = withVerifiedGroups(match, given);
   const general = [
     ...whatConditions(match, question),

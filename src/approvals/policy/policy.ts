@@ -11,7 +11,7 @@ import { decideForAgent } from "./for-agents.ts";
 import { concerns, impliedBy, withIntent } from "./implied.ts";
 import { withPowers } from "./incident-powers.ts";
 import { checkLimits, type LimitCheck } from "./limits.ts";
-import { type Matched, matchQuestion } from "./match.ts";
+import { type Matched, matchQuestion, withRollouts } from "./match.ts";
 import { bothWays } from "./match-agent.ts";
 import { ciConditions } from "./match-ci.ts";
 import { formatGateReason, gateConditions, isGate } from "./match-gate.ts";
@@ -229,11 +229,12 @@ const stances = { allow: "permits", deny: "denies", approvals: "restricts" } as 
 
 function matchRule(rule: Rule, { rules }: Policy, question: Question): Matched {
   const ofIncidents = incidentConditions(rule, rules, question);
-  return matchQuestion(rule.name, rule.match, stances[rule.effect.kind], question, (place) => [
+  const matched = matchQuestion(rule.name, rule.match, stances[rule.effect.kind], question, (place) => [
     ...ofIncidents(place),
     ...ciConditions(rule.match, question),
     ...gateConditions(rule.match, question),
   ]);
+  return rule.limits === undefined ? matched : withRollouts(rule.name, matched);
 }
 
 /**
@@ -246,9 +247,14 @@ function rulesInForce(
   places: number,
 ): readonly ReadonlySet<Rule>[] {
   return Array.from({ length: places }, (_, place) => {
-    const matching = tried.filter(({ matched }) => matched.places.has(place)).map(({ rule }) => rule);
     const sure = replacing.filter(({ matched }) => matched.surely.has(place)).map(({ rule }) => rule);
-    return new Set(matching.filter((rule) => counts(rule, sure, new Set())));
+    // A rule that reaches a Rollout only as a Deployment has the exceptions that it has for Deployments.
+    const stands = ({ rule, matched }: MatchedRule): boolean => {
+      const asDeployment = matched.onlyAsDeployment?.has(place) === true;
+      const more = asDeployment ? replacing.filter((one) => one.matched.ofDeployments?.surely.has(place)) : [];
+      return counts(rule, asDeployment ? [...sure, ...more.map((one) => one.rule)] : sure, new Set());
+    };
+    return new Set(tried.filter((one) => one.matched.places.has(place) && stands(one)).map(({ rule }) => rule));
   });
 }
 

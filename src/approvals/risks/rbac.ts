@@ -102,6 +102,12 @@ const powers: readonly Power[] = [
     verbs: makes,
     says: "it creates workloads, under any service account",
   },
+  {
+    group: "argoproj.io",
+    resources: ["rollouts", "experiments", "analysisruns"],
+    verbs: makes,
+    says: "it creates workloads, under any service account",
+  },
   { group: "batch", resources: ["jobs", "cronjobs"], verbs: makes, says: "it creates jobs, under any service account" },
   {
     group: "",

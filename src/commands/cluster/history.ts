@@ -10,7 +10,7 @@ import { target } from "../../core/verbs/params.ts";
 import type { Revision } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
-import { oneRollout } from "../../kubernetes/live/rollouts.ts";
+import { readReferred } from "../../kubernetes/live/rollouts.ts";
 import { listMarkedRevisions } from "./workloads/bad-revisions.ts";
 import { clock } from "./workloads/events.ts";
 import { workloads } from "./workloads/workloads.ts";
@@ -22,18 +22,14 @@ export const history = defineRead({
   summary: "List revisions to roll back to",
   examples: ["history checkout", "history shop/sts/cart"],
   params: {
-    target: target({
-      kinds: workloads,
-      otherwise: oneRollout.kinds,
-      scope: "object",
-      summary: "the workload or Rollout",
-    }),
+    target: target({ kinds: workloads, scope: "object", summary: "the workload or Rollout" }),
   },
   needs: ["clusters", "pastChanges"],
   observe: async (ports, args): Promise<{ ref: ObjectRef; revisions: readonly Revision[] } | Refusal> => {
     const live = await readLive(ports.clusters, args.target);
     if (isRefusal(live)) return live;
-    const revisions = await listMarkedRevisions(ports, live);
+    const referred = await readReferred(ports.clusters, live);
+    const revisions = await listMarkedRevisions(ports, referred === null ? live : { ...live, referred });
     return isRefusal(revisions) ? revisions : { ref: live.ref, revisions };
   },
   answer: ({ ref, revisions }) => {

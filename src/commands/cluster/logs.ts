@@ -1,7 +1,10 @@
 // `logs`: shows the last log lines of a container, from a pod or from a workload's newest failing pod.
+
 import { RE2JS } from "re2js";
 import { code, message, type Part } from "../../core/messages/message.ts";
+import type { LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flag, flagOf, onOff, readDuration, target, wholeNumber, withExample } from "../../core/verbs/params.ts";
@@ -57,7 +60,7 @@ export const logs = defineRead({
         isAll && args.previous ? [] : [isAll ? { previous: "" } : { since: null, grep: null }],
         refuse(
           "no-logs",
-          `${pod}${log.container === "" ? "" : ` (container ${log.container})`} has ${isAll ? "logged nothing yet" : "no matching lines"}.`,
+          `${pod}${log.container === "" ? "" : ` (container ${log.container})`} has ${isAll ? "logged nothing yet" : "no matching lines"}.${unsearched(log, args.grep)}`,
           "Try a longer --since, another --grep, or --previous for the log before the last restart.",
         ),
       );
@@ -86,9 +89,19 @@ export const logs = defineRead({
         kind: "small",
         text: ["There are more lines. To choose others: --tail, --since or --grep"],
       });
+    if (log.shortened !== undefined) parts.push({ kind: "small", text: [shortenedNote(log.shortened)] });
     return message(`Log of ${pod}`, parts);
   },
 });
+
+const shortenedNote = (count: number): string => `Of ${counted(count, "very long line")}, only the start was read.`;
+
+/** “No matching lines” holds only for what was read. */
+function unsearched({ text, more, shortened }: LogText, pattern: string | undefined): string {
+  if (pattern === undefined) return "";
+  const older = more ? ` Only its last ${counted(linesOf(text).length, "line")} could be searched.` : "";
+  return shortened === undefined ? older : `${older} ${shortenedNote(shortened)}`;
+}
 
 /** Strips colour codes, which programs put even inside words and nobody searches for. */
 function linesOf(text: string): readonly string[] {

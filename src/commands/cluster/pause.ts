@@ -7,7 +7,7 @@ import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
-import { isRollout, oneRollout } from "../../kubernetes/live/rollouts.ts";
+import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
 import { pauseRollout } from "../rollouts/argo/pausing.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
@@ -25,12 +25,7 @@ export const pause = defineChange({
   summary: "Pause a rollout",
   examples: ["pause checkout", "pause production:shop/checkout because errors rise"],
   params: {
-    target: target({
-      kinds: pausable,
-      otherwise: oneRollout.kinds,
-      scope: "object",
-      summary: "the Deployment or Rollout",
-    }),
+    target: target({ kinds: pausable, scope: "object", summary: "the Deployment or Rollout" }),
   },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),

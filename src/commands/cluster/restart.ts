@@ -8,8 +8,8 @@ import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
-import { isRollout, oneRollout } from "../../kubernetes/live/rollouts.ts";
-import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import { isRollout } from "../../kubernetes/live/rollouts.ts";
+import { readWithRollouts, withPodTemplate } from "../../kubernetes/live/workload-ref.ts";
 import { restartAtOf, restartRollout } from "../rollouts/argo/restarting.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchWorkloads } from "./rights/access.ts";
@@ -33,12 +33,7 @@ export const restart = defineChange({
     "restart sts/cart --dry-run",
   ],
   params: {
-    target: target({
-      kinds: workloads,
-      otherwise: oneRollout.kinds,
-      scope: "object",
-      summary: "the workload or Rollout",
-    }),
+    target: target({ kinds: workloads, scope: "object", summary: "the workload or Rollout" }),
   },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),
@@ -72,7 +67,7 @@ export const restart = defineChange({
         `To follow it: \`/ops status ${fullName(live.ref)}\``,
       );
     }
-    const facts = templateFacts(live);
+    const facts = templateFacts(withPodTemplate(live));
     const usual = draft({
       title: `Restart ${formatObjectInProse(live.ref)}`,
       changes: [patchOf(live, { spec: { template: { metadata: { annotations: { [annotation]: restartedAt } } } } })],

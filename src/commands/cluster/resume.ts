@@ -8,8 +8,8 @@ import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { claimsOf } from "../../kubernetes/gitops/claimed-owners.ts";
-import { isRollout, oneRollout } from "../../kubernetes/live/rollouts.ts";
-import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import { isRollout } from "../../kubernetes/live/rollouts.ts";
+import { readWithRollouts, withPodTemplate } from "../../kubernetes/live/workload-ref.ts";
 import { resumeRollout } from "../rollouts/argo/pausing.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchDeployments } from "./rights/access.ts";
@@ -26,12 +26,7 @@ export const resume = defineChange({
   summary: "Resume a paused rollout",
   examples: ["resume checkout", "resume production:shop/checkout"],
   params: {
-    target: target({
-      kinds: pausable,
-      otherwise: oneRollout.kinds,
-      scope: "object",
-      summary: "the Deployment or Rollout",
-    }),
+    target: target({ kinds: pausable, scope: "object", summary: "the Deployment or Rollout" }),
   },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),
@@ -60,7 +55,7 @@ export const resume = defineChange({
       changes: [boundTo(patchOf(live, { spec: { paused: false } }), "spec.template")],
       goals: [{ kind: "rollout", object: live.ref }],
       undo: { kind: "command", invocation: { verb: "pause", args: { target: name } }, says: "Pause again" },
-      ...templateFacts(live),
+      ...templateFacts(withPodTemplate(live)),
     });
     return isRollout(live.ref) ? resumeRollout(live, usual, commandContext) : usual;
   },

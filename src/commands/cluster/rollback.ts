@@ -1,12 +1,13 @@
 // `rollback`: returns a workload to an earlier revision, with kubectl's algorithm for each kind.
 
+import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
 import { draft, formatObjectInProse, jsonPatch, strategicMerge } from "../../changes/drafts/change.ts";
 import { rolloutOf } from "../../changes/drafts/rollout.ts";
 import { at, type Json, listAt, mapAt } from "../../core/json/json.ts";
-import { fieldManager, fullName, type KubeObject, pathOf } from "../../core/kube/kube.ts";
+import { exactName, fieldManager, fullName, type KubeObject, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
-import { objectChanges } from "../../core/records/plan.ts";
+import { type Draft, objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { flagOf, target, wholeNumber } from "../../core/verbs/params.ts";
@@ -21,9 +22,11 @@ import {
 } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import type { Workload } from "../../kubernetes/live/neighbours.ts";
+import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts, type WorkloadWithRollouts } from "../../kubernetes/live/workload-ref.ts";
 import { isSameNormalized, normalizeObject } from "../../kubernetes/normalise.ts";
 import { checkRolledOut, redirectToRollout } from "../rollouts/argo/use-rollout.ts";
+import { undo } from "../rollouts/undo.ts";
 import { patchWorkloads } from "./rights/access.ts";
 import { listMarkedRevisions } from "./workloads/bad-revisions.ts";
 import { templateFacts } from "./workloads/template-facts.ts";
@@ -48,7 +51,7 @@ export const rollback = defineChange({
   usableBy: ["agents", "runbooks", "schedules"],
   stops: true,
   schema: 1,
-  access: patchWorkloads,
+  access: [...patchWorkloads, patchRollouts],
   summary: "Roll back to an earlier revision",
   examples: [
     "rollback checkout",
@@ -56,7 +59,7 @@ export const rollback = defineChange({
     "rollback production:shop/checkout because 5xx since 14:02",
   ],
   params: {
-    target: target({ kinds: workloads, scope: "object", summary: "the workload" }),
+    target: target({ kinds: workloads, scope: "object", summary: "the workload or Rollout" }),
     to: flagOf(revision, wholeNumber(revision)),
   },
   needs: ["clusters", "pastChanges"],
@@ -66,7 +69,9 @@ export const rollback = defineChange({
     const revisions = await listMarkedRevisions(ports, live);
     return isRefusal(revisions) ? revisions : { live, revisions };
   },
-  decide: ({ live, revisions }, args, { approved = [] }) => {
+  decide: ({ live, revisions }, args, commandContext) => {
+    if (isRollout(live.ref)) return asUndo(undo.decide({ live, revisions }, args, commandContext), args);
+    const { approved = [] } = commandContext;
     const name = fullName(live.ref);
     if (at(live.object, "spec", "paused") === true) {
       return (
@@ -128,6 +133,14 @@ export const rollback = defineChange({
     });
   },
 });
+
+/** For steps of runbooks and schedules: dispatch turns a typed rollback of a Rollout into `abort` or `undo` itself. */
+function asUndo(plan: Draft | Refusal, args: { target: ObjectRef; to: number | undefined }): Draft | Refusal {
+  if (isRefusal(plan)) return plan;
+  const to = args.to === undefined ? {} : { to: String(args.to) };
+  const own = { verb: undo.name, args: { target: exactName(args.target), ...to } };
+  return { ...plan, alsoDecidedAs: [own, plan.alsoDecidedAs ?? []].flat() };
+}
 
 /**
  * A replan finds the revision by its template: "the previous one" may be the broken one by then, and numbers change.

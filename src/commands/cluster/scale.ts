@@ -16,8 +16,8 @@ import { controllerNotes } from "../../kubernetes/gitops/claimed-owners.ts";
 import { imagesOf } from "../../kubernetes/history.ts";
 import { clusterOf, gone } from "../../kubernetes/live/live.ts";
 import { observationsOf, type Workload } from "../../kubernetes/live/neighbours.ts";
-import { isRollout, oneRollout } from "../../kubernetes/live/rollouts.ts";
-import { readWithRollouts, type WorkloadWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import { isRollout } from "../../kubernetes/live/rollouts.ts";
+import { readWithRollouts, type WorkloadWithRollouts, withPodTemplate } from "../../kubernetes/live/workload-ref.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { isAppliedWith, ownershipFacts } from "../../kubernetes/ownership.ts";
 import { formatRunBy, redirectToRollout } from "../rollouts/argo/use-rollout.ts";
@@ -42,12 +42,7 @@ export const scale = defineChange({
   summary: "Set the number of replicas",
   examples: ["scale checkout 5", "scale shop/sts/cart 3 because of the sale"],
   params: {
-    target: target({
-      kinds: scalable,
-      otherwise: oneRollout.kinds,
-      scope: "object",
-      summary: "the workload or Rollout",
-    }),
+    target: target({ kinds: scalable, scope: "object", summary: "the workload or Rollout" }),
     replicas: wordOf(replicas, wholeNumber(replicas)),
   },
   needs: ["clusters"],
@@ -75,6 +70,8 @@ export const scale = defineChange({
       );
     }
     const body: JsonObject = { spec: { replicas: args.replicas } };
+    const whole = withPodTemplate(live);
+    const bound = now === 0 ? { bound: templateOf(whole) } : {};
     const usual = draft({
       title: `Scale ${formatObjectInProse(live.ref)} from ${now} to ${counted(args.replicas, "replica")}`,
       changes: [
@@ -92,7 +89,7 @@ export const scale = defineChange({
           },
           labels: labelsOf(live.object),
           before: normalizeObject(current),
-          ...(now === 0 ? { bound: templateOf(live) } : {}),
+          ...bound,
         },
       ],
       goals: [{ kind: "replicas", object: live.ref, replicas: args.replicas }],
@@ -101,7 +98,7 @@ export const scale = defineChange({
         invocation: { verb: "scale", args: { target: fullName(live.ref), replicas: String(now) } },
         says: `Scale back to ${now}`,
       },
-      risks: [...ownerFacts(live, { from: now, to: args.replicas }), ...lostClaims(live, args.replicas < now)],
+      risks: [...ownerFacts(whole, { from: now, to: args.replicas }), ...lostClaims(live, args.replicas < now)],
       // The Scale in the plan has no owner references.
       notes: controllerNotes(live.object, "update"),
       observations: observationsOf(live.neighbours),
@@ -109,7 +106,7 @@ export const scale = defineChange({
     if (live.rollouts.length > 0) return ownPodsOnly(live, usual);
     if (!isRollout(live.ref)) return usual;
     const goals = [goalOf(live, { after: "scale", hash: "", replicas: args.replicas })];
-    return { ...usual, changes: [mergePatchWhile(live, body, [])], goals };
+    return { ...usual, changes: [{ ...mergePatchWhile(live, body, []), ...bound }], goals };
   },
 });
 

@@ -24,7 +24,7 @@ import {
   type Target,
   withExample,
 } from "../../core/verbs/params.ts";
-import { podsOf } from "../../kubernetes/pod-names.ts";
+import { podPatternOf } from "../../kubernetes/live/workload-ref.ts";
 import type { FoundLogs } from "./logs/found-logs.ts";
 import { logMessage } from "./logs/log-answer.ts";
 import { checkLogAccess, clustersOf, logServerFor } from "./logs/log-server.ts";
@@ -88,7 +88,7 @@ export const search = defineRead({
     const view = viewOf(server.clusterScope, clusterIn(target));
     const refused = await checkLogAccess(clusters, view, { person, namespace });
     if (refused !== null) return refused;
-    const pods = target.kind === "object" ? podsOf(target.object) : null;
+    const pods = target.kind === "object" ? await podPatternOf(clusters, target.object) : null;
     const sought = { text, level, namespace, cluster: view.matcher, pods, ...recentRange(time, requestedAt) };
     const found = await waitingFor(server.title, searchLogs(server.logs, sought));
     if (isRefusal(found)) return found;

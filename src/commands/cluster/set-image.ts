@@ -1,24 +1,20 @@
 // `set image`: changes the images of a workload's containers, as `kubectl set image` does.
 
+import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";
 import { rolloutOf } from "../../changes/drafts/rollout.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
-import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import { exactName, fullName, type KubeObject } from "../../core/kube/kube.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { rest, target } from "../../core/verbs/params.ts";
+import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import { type Container, holderFacts, holderOf, imagePatchOf } from "../rollouts/argo/template.ts";
 import { checkRolledOut } from "../rollouts/argo/use-rollout.ts";
 import { patchWorkloads } from "./rights/access.ts";
-import { templateFacts } from "./workloads/template-facts.ts";
 import { workloads } from "./workloads/workloads.ts";
-
-interface Container {
-  readonly list: "containers" | "initContainers";
-  readonly name: string;
-  readonly image: string;
-}
 
 export const setImage = defineChange({
   name: "set image",
@@ -26,14 +22,14 @@ export const setImage = defineChange({
   usableBy: ["agents", "runbooks", "schedules"],
   stops: false,
   schema: 1,
-  access: patchWorkloads,
+  access: [...patchWorkloads, patchRollouts],
   summary: "Change container images",
   examples: [
     "set image checkout app=registry.example.com/checkout:1.8.3",
     "set image shop/checkout *=registry.example.com/checkout:1.8.3 because of the fix",
   ],
   params: {
-    target: target({ kinds: workloads, scope: "object", summary: "the workload" }),
+    target: target({ kinds: workloads, scope: "object", summary: "the workload or Rollout" }),
     images: rest({
       usage: "CONTAINER=IMAGE",
       summary: "container and image, several with spaces between; * means all, init containers too",
@@ -43,9 +39,11 @@ export const setImage = defineChange({
   observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),
   decide: (live, args) => {
     const name = fullName(live.ref);
-    const wanted = imagesOf(args.images, { containers: containersOf(live.object), name });
+    const holder = holderOf(live);
+    if (isRefusal(holder)) return holder;
+    const wanted = imagesOf(args.images, { containers: containersOf(holder.object), name });
     if (isRefusal(wanted)) return wanted;
-    const changed = wanted.filter((one) => one.image !== imageNow(live.object, one));
+    const changed = wanted.filter((one) => one.image !== imageNow(holder.object, one));
     if (changed.length === 0)
       return (
         checkRolledOut(live) ??
@@ -58,12 +56,15 @@ export const setImage = defineChange({
     const spec: Record<string, { name: string; image: string }[]> = {};
     for (const { list, name: container, image } of changed)
       spec[list] = [...(spec[list] ?? []), { name: container, image }];
-    const read = rolloutOf(live.object, live.ref);
-    const facts = templateFacts(live);
-    const back = changed.map((one) => `${one.name}=${imageNow(live.object, one)}`).join(" ");
+    // The planner follows each Rollout whose template changes.
+    const read = isRollout(live.ref) ? { goals: [], notes: [] } : rolloutOf(live.object, live.ref);
+    const facts = holderFacts(live, holder);
+    const back = changed.map((one) => `${one.name}=${imageNow(holder.object, one)}`).join(" ");
     return draft({
       title: `Set ${changed.map((one) => `${one.name} to ${one.image}`).join(", ")} in ${formatObjectInProse(live.ref)}`,
-      changes: [patchOf(live, { spec: { template: { spec } } })],
+      changes: [
+        isRollout(holder.ref) ? imagePatchOf(holder, changed) : patchOf(holder, { spec: { template: { spec } } }),
+      ],
       goals: read.goals,
       undo: {
         kind: "command",
@@ -72,6 +73,9 @@ export const setImage = defineChange({
       },
       ...facts,
       notes: [...read.notes, ...facts.notes],
+      ...(holder === live
+        ? {}
+        : { alsoDecidedAs: { verb: "set image", args: { target: exactName(holder.ref), images: args.images } } }),
     });
   },
 });

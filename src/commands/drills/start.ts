@@ -1,5 +1,6 @@
 // `drill start`: causes a real fault for a limited time, and opens an incident to practise on.
 
+import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { numberAt } from "../../core/json/json.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
@@ -11,7 +12,7 @@ import { flagOf, readDuration, target, withKeyword, wordOf } from "../../core/ve
 import { patchScales } from "../cluster/rights/access.ts";
 import { scale } from "../cluster/scale.ts";
 import { scalable } from "../cluster/workloads/workloads.ts";
-import { formatRunBy } from "../rollouts/argo/use-rollout.ts";
+import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 
 const faults = [
   { name: "service-down", replicas: 0, symptom: "is down" },
@@ -40,7 +41,7 @@ export const startDrill = defineChange({
   stops: false,
   schema: 1,
   // The undo reads the workload, also when the requester has lost their own rights.
-  access: patchScales.map((rule) => ({ ...rule, verbs: [...rule.verbs, "get"] })),
+  access: [...patchScales, patchRollouts].map((rule) => ({ ...rule, verbs: [...rule.verbs, "get"] })),
   summary: "Practise an incident with a fault that the bot undoes",
   examples: ["drill start service-down shop/search", "drill start low-capacity shop/payments for 10m"],
   params: {
@@ -80,8 +81,13 @@ export const startDrill = defineChange({
       );
     const before = numberAt(workload.scale, 0, "spec", "replicas");
     const another = "Choose another workload: `/ops status`";
-    if (workload.live.rollouts.length > 0)
-      return refuse("unsupported-strategy", `${formatRunBy(workload.live)} A drill can't scale a Rollout.`, another);
+    const length = formatDuration(afterMs);
+    const redirect = redirectToRollout(
+      workload.live,
+      `${drillVerb} ${fault.name}`,
+      `for ${formatDurationArg(afterMs)}`,
+    );
+    if (redirect !== null) return redirect;
     if (before <= replicas)
       return refuse("already-so", `${name} is scaled to ${before}, so ${fault.name} would remove no pod.`, another);
     const scaled = scale.decide(workload, { target: object, replicas }, commandContext);
@@ -92,7 +98,6 @@ export const startDrill = defineChange({
         `${name} deletes the volumes of removed pods, and the bot can't undo that.`,
         another,
       );
-    const length = formatDuration(afterMs);
     return {
       ...scaled,
       title: `Drill ${fault.name}: scale ${formatObjectInProse(object)} from ${before} to ${replicas} for up to ${length}`,

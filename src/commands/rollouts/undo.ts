@@ -22,11 +22,12 @@ import { rolloutHash, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { undoTarget } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
-import { noNeighbours } from "../../kubernetes/live/neighbours.ts";
-import { oneRollout, readRollout } from "../../kubernetes/live/rollouts.ts";
+import { oneRollout } from "../../kubernetes/live/rollouts.ts";
+import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
 import { patchDeployments } from "../cluster/rights/access.ts";
 import { listMarkedRevisions } from "../cluster/workloads/bad-revisions.ts";
-import { templateFacts } from "../cluster/workloads/template-facts.ts";
+import { holderFacts, holderOf } from "./argo/template.ts";
+import { checkRolledOut } from "./argo/use-rollout.ts";
 
 const revision = {
   usage: "REVISION",
@@ -48,21 +49,19 @@ export const undo = defineChange({
   params: { target: target(oneRollout), to: flagOf(revision, wholeNumber(revision)) },
   needs: ["clusters", "pastChanges"],
   observe: async (ports, args) => {
-    const live = await readRollout(ports.clusters, args.target);
+    const live = await readWithRollouts(ports.clusters, args.target);
     if (isRefusal(live)) return live;
     const revisions = await listMarkedRevisions(ports, live);
     return isRefusal(revisions) ? revisions : { live, revisions };
   },
   decide: ({ live, revisions }, { to }, commandContext) => {
     const name = typedName(live.ref);
-    const holder = live.workload ?? live;
-    if (holder !== live && holder.ref.kind.kind !== "Deployment")
-      return refuse(
-        "wrong-kind",
-        `${name} takes its template from ${typedName(holder.ref)}, which is not a Deployment.`,
-        "Change it there: `/ops apply`",
-      );
-    const refusal = checkAsApproved(live, commandContext, holder) ?? checkStatusIsCurrent(live) ?? checkNotPaused(live);
+    const holder = holderOf(live);
+    if (isRefusal(holder)) return holder;
+    const refusal =
+      checkAsApproved(live, commandContext, holder) ??
+      checkStatusIsCurrent({ ...live, workload: holder === live ? null : holder }) ??
+      checkNotPaused(live);
     if (refusal !== null) return refusal;
     const wanted = undoTarget(revisions, to);
     if (isRefusal(wanted))
@@ -70,9 +69,12 @@ export const undo = defineChange({
     const now = rolloutState(live.object);
     const hash = textAt(wanted.template, "metadata", "labels", rolloutHash);
     if (hash === now.hash)
-      return refuse("already-so", `${name} already runs revision ${wanted.revision}.`, seeState(live));
+      return (
+        checkRolledOut(live) ??
+        refuse("already-so", `${name} already runs revision ${wanted.revision}.`, seeState(live))
+      );
     const isStable = hash === textAt(live.object, "status", "stableRS");
-    const facts = templateFacts({ ...holder, neighbours: noNeighbours });
+    const facts = holderFacts(live, holder);
     return draft({
       title: `Roll back ${formatObjectInProse(live.ref)} from revision ${now.revision} to ${wanted.revision} (${wanted.images.map(shortImage).join(", ")})`,
       changes: [changeTo(holder, wanted.template)],
@@ -89,6 +91,7 @@ export const undo = defineChange({
           ? "This is the stable revision, so no step is repeated."
           : `It may go through all steps again. To skip them afterwards: \`/ops promote ${name} --full\``,
         "Only the pod template goes back.",
+        ...facts.notes,
       ],
       alsoDecidedAs: equivalentVerb("rollback", holder, to === undefined ? {} : { to: String(to) }),
     });

@@ -228,6 +228,8 @@ export interface LogText {
   readonly text: string;
   /** True when `limitBytes` or `tailLines` left lines out. */
   readonly more: boolean;
+  /** How many lines were too long, so that only their start is in the text. */
+  readonly shortened?: number;
 }
 
 export interface Usage {

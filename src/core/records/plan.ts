@@ -210,6 +210,8 @@ export interface TypedObject {
   readonly labels: Readonly<Record<string, string>> | null;
   /** `NAME=IMAGE` */
   readonly images: readonly string[];
+  /** For a Deployment that nobody typed: the full name of the changed Rollout that runs its pods. */
+  readonly runBy?: string;
 }
 
 /** A draft whose changes were dry-run. */

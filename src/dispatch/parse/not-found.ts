@@ -5,6 +5,8 @@ import type { ClusterInfo, Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
+import { rolloutResource, takesRollouts } from "../../kubernetes/argo-rollout.ts";
+import { findRollouts } from "../../kubernetes/live/rollouts.ts";
 import { isGenerated } from "../../kubernetes/pod-names.ts";
 import { isPodKind } from "./kind-names.ts";
 import type { TargetParts } from "./target.ts";
@@ -140,9 +142,13 @@ async function similar(
   candidates: readonly ClusterInfo[],
 ): Promise<readonly ObjectRef[]> {
   const { kinds } = wanted.spec;
-  const objects = (await workloadsIn(clusters, parts, candidates)).filter(
+  const workloads = (await workloadsIn(clusters, parts, candidates)).filter(
     (object) => kinds.length === 0 || kinds.includes(`${object.kind.resource}.${object.kind.group}`),
   );
+  const searched = takesRollouts(wanted.spec) || kinds.includes(rolloutResource) ? candidates : [];
+  const words = parts.namespace === null ? {} : { namespace: parts.namespace };
+  const rollouts = await Promise.all(searched.map(({ name }) => findRollouts(clusters.get(name), words)));
+  const objects = [...new Map([...workloads, ...rollouts.flat()].map((one) => [fullName(one), one])).values()];
   const names = nearest(parts.name ?? "", [...new Set(objects.map((object) => object.name))], maxSuggestions);
   return names.flatMap((name) => objects.filter((object) => object.name === name));
 }

@@ -7,7 +7,9 @@ import type { Cluster, ClusterInfo, Clusters } from "../../core/ports/clusters.t
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Target, TargetSpec } from "../../core/verbs/params.ts";
+import { rolloutResource, takesRollouts } from "../../kubernetes/argo-rollout.ts";
 import { withKindChoices } from "../../kubernetes/kind-choices.ts";
+import { findRollouts } from "../../kubernetes/live/rollouts.ts";
 import { gonePod } from "./gone-pod.ts";
 import { withHabit } from "./habits.ts";
 import { isBuiltInKind } from "./kind-names.ts";
@@ -83,7 +85,12 @@ function isWhere(object: ObjectRef, { cluster, namespace }: TargetQuery): boolea
 }
 
 function fits(object: Pick<ObjectRef, "kind">, spec: TargetSpec): boolean {
-  return spec.kinds.length === 0 || [...spec.kinds, ...(spec.otherwise ?? [])].includes(resourceName(object));
+  return spec.kinds.length === 0 || [...spec.kinds, ...otherKindsOf(spec)].includes(resourceName(object));
+}
+
+function otherKindsOf(spec: TargetSpec): readonly string[] {
+  const all = new Set([...(spec.otherwise ?? []), ...(takesRollouts(spec) ? [rolloutResource] : [])]);
+  return [...all].filter((resource) => !spec.kinds.includes(resource));
 }
 
 /** Returns the clusters' own kind names, if the text's first word is neither a built-in kind nor a namespace. */
@@ -210,11 +217,23 @@ async function findIn(
   const { namespace, name } = parts;
   const words = { ...(namespace === null ? {} : { namespace }), ...(name === null ? {} : { name }) };
   const found = await cluster.find(words, kinds);
-  const { otherwise = [] } = wanted.spec;
-  if (isRefusal(found) || otherwise.length === 0 || parts.kind !== null || found.some((one) => one.name === name))
-    return found;
+  const otherwise = otherKindsOf(wanted.spec);
+  if (isRefusal(found) || otherwise.length === 0 || parts.kind !== null) return found;
+  const exact = found.filter((one) => one.name === name);
+  if (exact.length > 0) {
+    const isOpen = namespace === null && wanted.spec.scope === "object" && otherwise.includes(rolloutResource);
+    return isOpen ? [...found, ...(await rolloutsElsewhere(cluster, exact))] : found;
+  }
   const others = await cluster.find(words, otherwise);
   return isRefusal(others) ? found : [...others.filter((one) => one.name === name), ...found];
+}
+
+/** A Rollout of the same name in another namespace is another service. Beside a Deployment it is usually the same one. */
+async function rolloutsElsewhere(cluster: Cluster, exact: readonly ObjectRef[]): Promise<readonly ObjectRef[]> {
+  const name = exact[0]?.name ?? "";
+  return (await findRollouts(cluster, { name })).filter(
+    (one) => one.name === name && exact.every(({ namespace }) => namespace !== one.namespace),
+  );
 }
 
 function inFull(cluster: Cluster, { namespace, name }: TargetParts, kind: string): string {

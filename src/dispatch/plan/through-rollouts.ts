@@ -2,9 +2,7 @@
 
 import { goalOf } from "../../changes/drafts/argo-rollout.ts";
 import { rolloutOf } from "../../changes/drafts/rollout.ts";
-import { numberAt } from "../../core/json/json.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
-import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { type Draft, type Goal, objectChanges, type PlannedChange } from "../../core/records/plan.ts";
@@ -19,8 +17,9 @@ import {
   listReferringRollouts,
   refersTo,
 } from "../../kubernetes/live/workload-ref.ts";
+import { asNewlyKnown, restartRisk, withChangedRollouts } from "./of-rollouts.ts";
 
-/** The same draft where no Rollout refers to a changed Deployment. */
+/** The same draft where it changes neither a Rollout nor a Deployment that one refers to. */
 export async function throughRollouts(
   clusters: Clusters,
   draft: Draft,
@@ -37,7 +36,7 @@ export async function throughRollouts(
     result = await throughNamespace(clusters, result, { deployments: inNamespace, all });
     if (isRefusal(result)) return result;
   }
-  return result;
+  return withChangedRollouts(clusters, result, all);
 }
 
 async function throughNamespace(
@@ -88,6 +87,9 @@ function withRollouts(draft: Draft, change: PreviewedChange, candidates: readonl
   const unfollowed = rollouts.filter(
     (one) => !draft.goals.some((goal) => goal.kind === "status" && isAbout(goal, one.ref)),
   );
+  const restarts = rollouts.flatMap((one) =>
+    unfollowed.includes(one) ? restartRisk(one) : restartRisk(one).map(asNewlyKnown),
+  );
   const ordinary = rolloutOf(after, ref);
   return {
     ...withHighlights(draft, [`${runBy} The change goes through its steps, and is done when fully promoted.${own}`]),
@@ -96,18 +98,12 @@ function withRollouts(draft: Draft, change: PreviewedChange, candidates: readonl
       ...(hasOwnPods(after) ? ordinary.goals : []),
       ...unfollowed.map((one) => goalOf(one, { after: "template", hash: "", deployment: ref.name })),
     ],
-    risks: [...draft.risks, ...(before === null ? [] : unfollowed.flatMap(restartRisk))],
+    risks: [...draft.risks, ...(before === null ? [] : restarts)],
     notes: hasOwnPods(after) ? draft.notes : draft.notes.filter((note) => !ordinary.notes.includes(note)),
   };
 }
 
 const isAbout = (goal: Goal, ref: ObjectRef): boolean => "object" in goal && fullName(goal.object) === fullName(ref);
-
-function restartRisk({ ref, object }: Live): readonly RiskFact[] {
-  if (numberAt(object, 1, "spec", "replicas") === 0) return [];
-  const says = `Every pod of Rollout ${ref.name} is replaced.`;
-  return [{ kind: "all-pods-restart", level: "low", says, object: fullName(ref) }];
-}
 
 const withHighlights = (draft: Draft, lines: readonly string[]): Draft => ({
   ...draft,

@@ -1,12 +1,23 @@
 // Reads the objects that a command names and its plan does not change. The policy is asked about them too.
 
+import { at, textAt } from "../../core/json/json.ts";
 import { fullName, labelsOf, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
-import { changedObjects, type Plan, type TypedObject } from "../../core/records/plan.ts";
+import { changedObjects, objectChanges, type Plan, type TypedObject } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { imagesIn } from "../../kubernetes/images-in.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
+import { isRollout } from "../../kubernetes/live/rollouts.ts";
+
+const deployments = {
+  group: "apps",
+  version: "v1",
+  kind: "Deployment",
+  resource: "deployments",
+  singular: "deployment",
+  shortNames: [],
+};
 
 export async function typedObjectsOf(
   clusters: Clusters,
@@ -20,8 +31,28 @@ export async function typedObjectsOf(
     // A Rollout whose pods change through the Deployment in its workloadRef.
     .concat(goals.flatMap((goal) => (goal.kind === "status" && goal.expected.after === "template" ? goal.object : [])))
     .filter((object) => !changed.includes(fullName(object)));
-  if (unchanged.length === 0) return {};
-  return { typedObjects: await Promise.all(unchanged.map((object) => read(clusters, object))) };
+  const typed = new Map(unchanged.map((object) => [fullName(object), object]));
+  const found = await Promise.all([...typed.values()].map((object) => read(clusters, object)));
+  const typedObjects = [...found, ...(await deploymentsBehind(clusters, changes, changed))];
+  return typedObjects.length === 0 ? {} : { typedObjects };
+}
+
+/** A rule about a Deployment's name or labels also holds for the Rollout that has taken over its pods. */
+async function deploymentsBehind(
+  clusters: Clusters,
+  changes: Plan["changes"],
+  changed: readonly string[],
+): Promise<readonly TypedObject[]> {
+  const all = changes.flatMap((one) => (one.kind === "release" ? one.objects : objectChanges([one])));
+  const found = all.map(async ({ object: rollout, before, after }): Promise<readonly TypedObject[]> => {
+    const named = at(before ?? after, "spec", "workloadRef");
+    if (!isRollout(rollout) || textAt(named, "kind") !== "Deployment") return [];
+    const kind = { ...rollout.kind, ...deployments };
+    const object = { ...rollout, kind, name: textAt(named, "name"), uid: "" };
+    if (changed.includes(fullName(object))) return [];
+    return [{ ...(await read(clusters, object)), runBy: fullName(rollout) }];
+  });
+  return (await Promise.all(found)).flat();
 }
 
 async function read(clusters: Clusters, object: ObjectRef): Promise<TypedObject> {

@@ -238,7 +238,7 @@ function fromCaches(shared: Shared, reader: Api): FromCaches {
     },
     changes: async (query) => {
       const seen = { ...shared.recent.seen(query), asOf: cache.freshness().asOf };
-      return reviews === null ? seen : await changesSeenBy(reviews, seen, query);
+      return reviews === null ? seen : await changesSeenBy(reviews, seen, query, shared.recent.watchesRollouts);
     },
   };
 }

@@ -14,7 +14,7 @@ import type { CacheFreshness } from "./cache.ts";
 import { type ClusterParts, type OpenCluster, openCluster } from "./cluster.ts";
 import { type Connection, connect } from "./connect.ts";
 import { pingServer } from "./ping.ts";
-import { persistChanges, type RecentChangesStore, watchSettings } from "./recent/persist.ts";
+import { persistChanges, type RecentChangesStore, watchRollouts, watchSettings } from "./recent/persist.ts";
 import { reflect, type Sink } from "./reflector.ts";
 import { ClusterHttp } from "./request.ts";
 import { watchExpiries } from "./watch-expiries.ts";
@@ -154,13 +154,18 @@ async function fill(opened: Opened, signal: AbortSignal, warm: PromiseWithResolv
 }
 
 /** Starts once the caches are warm, so that these watches do not delay the start. */
-async function watchChanges({ parts, recent, cache, keptChanges }: Opened, signal: AbortSignal): Promise<void> {
+async function watchChanges(
+  { parts, recent, cache, discovery, keptChanges }: Opened,
+  signal: AbortSignal,
+): Promise<void> {
   const changes = { ...parts, recent, cache };
-  const settings = (["ConfigMap", "Secret"] as const).map((kind) => {
-    const backOff = new BackOff(parts.api.timing, parts.random);
-    return watchSettings(changes, kind, { backOff, signal: AbortSignal.any([signal]) });
-  });
-  await Promise.all([...settings, keptChanges === null ? null : persistChanges(changes, keptChanges, signal)]);
+  const watching = () => ({ backOff: new BackOff(parts.api.timing, parts.random), signal: AbortSignal.any([signal]) });
+  const settings = (["ConfigMap", "Secret"] as const).map((kind) => watchSettings(changes, kind, watching()));
+  await Promise.all([
+    ...settings,
+    watchRollouts(changes, discovery, watching()),
+    keptChanges === null ? null : persistChanges(changes, keptChanges, signal),
+  ]);
 }
 
 /** Feeds one collection to two sinks. */

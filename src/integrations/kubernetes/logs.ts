@@ -5,6 +5,7 @@ import { withoutRows } from "../../core/messages/without-rows.ts";
 import type { LogQuery, LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
+import { LastLines } from "./last-lines.ts";
 import { refusalOf, unreachable } from "./refusals.ts";
 import { parseClusterJson, readStreamText, type Stream } from "./request.ts";
 
@@ -24,13 +25,18 @@ export async function logs(api: Api, query: LogQuery): Promise<LogText | Refusal
     const read = await tailOf(api, path, { ...query, container, tailLines: lines });
     if (isRefusal(read)) return read;
     if (!read.isWhole && lines > 1) continue;
-    const text = query.withRows === true ? read.text : withoutRows(read.text);
-    return { container, text, more: read.more || lines < query.tailLines };
+    const { text, shortened } = read.lines;
+    return {
+      container,
+      text: query.withRows === true ? text : withoutRows(text),
+      more: read.more || lines < query.tailLines,
+      ...(shortened === 0 ? {} : { shortened }),
+    };
   }
 }
 
 interface Tail {
-  readonly text: string;
+  readonly lines: LastLines;
   readonly more: boolean;
   /** False where the answer was given up before its end, so that the newest lines are missing. */
   readonly isWhole: boolean;
@@ -78,43 +84,34 @@ async function tailOf(
     const { status, header } = stream;
     return refusalOf(api.cluster, { kind: "answer", status, header, text, body: parseClusterJson(text) }, path);
   }
-  const { bytes, seen, isWhole } = await lastOf(stream, limitBytes);
-  if (seen === 0 && !isWhole)
+  // One huge line must not push out all others. A result with rows is of use only as a whole.
+  const isResult = query.withRows === true;
+  const lines = new LastLines({
+    maxBytes: limitBytes,
+    maxLineBytes: isResult ? limitBytes : Math.ceil(limitBytes / 4),
+  });
+  const isWhole = await readInto(lines, stream);
+  if (lines.count === 0 && !isWhole)
     return unreachable(api.cluster, { kind: "no-answer", mayHaveLanded: false, says: "the log broke off" });
-  const isCut = seen > limitBytes;
-  // A cut text may start inside a line or a character.
-  const text = bytes.subarray(isCut ? bytes.indexOf(0x0a) + 1 : 0).toString("utf8");
-  const lines = text === "" ? 0 : text.replace(/\n$/, "").split("\n").length;
-  return { text, more: isCut || lines >= tailLines, isWhole };
+  const more = lines.hasDropped || lines.count >= tailLines || (isResult && lines.shortened > 0);
+  return { lines, more, isWhole };
 }
 
-/** The last bytes of an answer, however long it is. */
-async function lastOf(
-  stream: Stream,
-  maxBytes: number,
-): Promise<{ readonly bytes: Buffer; readonly seen: number; readonly isWhole: boolean }> {
-  const chunks: Uint8Array[] = [];
-  let [seen, kept, isWhole] = [0, 0, true];
+/** False where the answer is too long or too slow, or breaks off. */
+async function readInto(lines: LastLines, stream: Stream): Promise<boolean> {
+  let seen = 0;
   try {
     for await (const chunk of stream.chunks) {
-      chunks.push(chunk);
+      lines.add(chunk);
       seen += chunk.length;
-      kept += chunk.length;
-      for (let first = chunks[0]; first !== undefined && kept - first.length >= maxBytes; first = chunks[0]) {
-        kept -= first.length;
-        chunks.shift();
-      }
       if (seen < maxReadBytes) continue;
-      isWhole = false;
       stream.cancel();
-      break;
+      return false;
     }
+    return true;
   } catch {
-    // Too slow, or broken off.
-    isWhole = false;
+    return false;
   }
-  const all = Buffer.concat(chunks);
-  return { bytes: all.subarray(Math.max(0, all.length - maxBytes)), seen, isWhole };
 }
 
 async function containerOf(api: Api, podPath: string, query: LogQuery): Promise<string | Refusal> {

@@ -13,7 +13,8 @@ export type RolloutExpected = { readonly hash: string } & (
   /** The watcher adds the `generation` that the Deployment has after the write. */
   | { readonly after: "template"; readonly deployment: string }
   | { readonly after: "promote"; readonly step: number }
-  | { readonly after: "undo"; readonly from: string; readonly images: readonly string[] }
+  /** `from` is the hash before the write: the controller reports a new generation before it reports the new hash. */
+  | { readonly after: "undo" | "release"; readonly from: string | null; readonly images: readonly string[] }
 );
 
 type Verdict = readonly [kind: JobStatus["kind"], says: string];
@@ -37,12 +38,11 @@ function verdictOf(rollout: JsonObject, state: RolloutState, expected: JsonObjec
   if (expected.after === "template") return afterTemplate(rollout, state, expected);
   if (expected.after === "pause")
     return state.isPausedByHand ? ["succeeded", "Paused."] : ["failed", "Somebody resumed it."];
+  const isRelease = expected.after === "undo" || expected.after === "release";
   // A ReplicaSet's template has defaults and injected labels, so a copy of it can get another hash.
-  const isCopy =
-    expected.after === "undo" && imagesOf(at(rollout, "spec", "template")).join() === listAt(expected, "images").join();
+  const isCopy = isRelease && imagesOf(at(rollout, "spec", "template")).join() === listAt(expected, "images").join();
   if (state.hash !== expected.hash && !isCopy) return ["failed", "Another revision has replaced it."];
-  if (expected.after === "undo" && at(rollout, "spec", "workloadRef") !== undefined)
-    return untilPromoted(rollout, state);
+  if (isRelease) return untilPromoted(rollout, state);
   return expected.after === "abort" ? afterAbort(rollout, state) : onTheWay(state, expected);
 }
 
@@ -83,7 +83,10 @@ function untilPromoted({ metadata }: JsonObject, state: RolloutState): Verdict {
   if (state.isAborted) return ["failed", `Rollout ${name} was aborted (${state.message}).`];
   if (state.isStable && state.phase === "Healthy") return ["succeeded", `Rollout ${name}: Fully rolled out.`];
   if (state.isPausedByHand) return ["running", `Rollout ${name} is paused. To go on: \`/ops resume ${target}\``];
-  if (state.phase === "Degraded") return ["running", `Rollout ${name} is degraded (${state.message}).`];
+  // The phase may be left over from an earlier revision, unless the message names this one's ReplicaSet.
+  const isTimedOut = state.message.startsWith(`ProgressDeadlineExceeded: ReplicaSet "${name}-${state.hash}"`);
+  if (state.phase === "Degraded")
+    return [isTimedOut ? "failed" : "running", `Rollout ${name} is degraded (${state.message}).`];
   if (state.pauses.length === 0) return ["running", `Rollout ${name} is rolling out.`];
   return ["running", `Rollout ${name} waits at a pause. To skip its steps: \`/ops promote ${target} --full\``];
 }

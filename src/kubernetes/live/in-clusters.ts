@@ -8,9 +8,11 @@ import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Check, CheckContext, Problem, Verdict } from "../../core/verbs/check.ts";
 import { clusterIn, type Target } from "../../core/verbs/params.ts";
+import { rolloutResource } from "../argo-rollout.ts";
 import { scopeIn } from "./cluster-scope.ts";
 import { type ListFilter, listerOf } from "./list.ts";
 import { clusterOf, type Live } from "./live.ts";
+import { hasRollouts } from "./rollouts.ts";
 
 export interface ClusterCheckContext extends CheckContext {
   readonly cluster: Cluster;
@@ -26,7 +28,13 @@ export interface ListingContext extends Pick<ClusterCheckContext, "cluster" | "n
   readonly ports: Pick<CheckContext["ports"], "checks">;
 }
 
-export const workloadKinds = ["deployments.apps", "statefulsets.apps", "daemonsets.apps", "cronjobs.batch"];
+export const workloadKinds = [
+  "deployments.apps",
+  "statefulsets.apps",
+  "daemonsets.apps",
+  "cronjobs.batch",
+  rolloutResource,
+];
 
 /** Each page holds 500 objects. */
 const maxPages = 60;
@@ -94,6 +102,8 @@ export async function listReadable(
 ): Promise<{ items: Live[]; gaps: string[] }> {
   const { checks } = here.ports;
   const [kind = "", group] = resource.split(".");
+  // A rule that denies Rollouts leaves no gap in a cluster that has none.
+  if (resource === rolloutResource && !(await hasRollouts(here.cluster))) return { items: [], gaps: [] };
   const denied = checks.denies("get", [here.scope], { ...flagsOf(here), kind });
   if (denied !== null) return { items: [], gaps: [`${kind}: ${denied}`] };
   const list = await listerOf(here.cluster, here.namespace, { maxPages, keep: kind === "pods" ? slimPod : slim });

@@ -1,7 +1,7 @@
 // Reads a live Argo Rollout, with the workload that holds its pod template.
-import { at, textAt } from "../../core/json/json.ts";
+import { at, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
-import type { Clusters } from "../../core/ports/clusters.ts";
+import type { Cluster, Clusters, TargetQuery } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { rolloutResource } from "../argo-rollout.ts";
 import { clusterOf, type Live, readLive } from "./live.ts";
@@ -13,18 +13,42 @@ export interface Rollout extends Live {
 
 export const oneRollout = { kinds: [rolloutResource], scope: "object", summary: "the Rollout" } as const;
 
-export const isRollout = ({ kind }: ObjectRef): boolean => `${kind.resource}.${kind.group}` === rolloutResource;
+export const isRollout = ({ kind }: Pick<ObjectRef, "kind">): boolean =>
+  `${kind.resource}.${kind.group}` === rolloutResource;
+
+/** Costs no call: discovery is cached. Also true where it fails, so that the next read says why. */
+export async function hasRollouts(cluster: Cluster): Promise<boolean> {
+  const kinds = await cluster.kinds();
+  return isRefusal(kinds) || kinds.some((kind) => isRollout({ kind }));
+}
+
+/** Empty where they can't be listed. */
+export async function findRollouts(cluster: Cluster | null, words: TargetQuery): Promise<readonly ObjectRef[]> {
+  if (cluster === null || !(await hasRollouts(cluster))) return [];
+  const found = await cluster.find(words, [rolloutResource]);
+  return isRefusal(found) ? [] : found;
+}
+
+/** A `workloadRef` may also name a ReplicaSet or a PodTemplate. */
+export function podTemplateOf({ object, workload }: Rollout): JsonObject {
+  const holder = workload?.object ?? object;
+  return holder.kind === "PodTemplate" ? mapAt(holder, "template") : mapAt(holder, "spec", "template");
+}
 
 export async function readRollout(clusters: Clusters, target: ObjectRef): Promise<Rollout | Refusal> {
   const live = await readLive(clusters, target);
   if (isRefusal(live)) return live;
-  const named = at(live.object, "spec", "workloadRef");
-  if (named === undefined) return { ...live, workload: null };
-  const cluster = clusterOf(clusters, target.cluster);
+  const workload = await readReferred(clusters, live);
+  return isRefusal(workload) ? workload : { ...live, workload };
+}
+
+/** What the `workloadRef` of a Rollout names. null for any other object. */
+export async function readReferred(clusters: Clusters, { ref, object }: Live): Promise<Live | null | Refusal> {
+  const named = at(object, "spec", "workloadRef");
+  if (!isRollout(ref) || named === undefined) return null;
+  const cluster = clusterOf(clusters, ref.cluster);
   const kind = isRefusal(cluster)
     ? cluster
     : await cluster.kindOfManifest(textAt(named, "apiVersion"), textAt(named, "kind"));
-  if (isRefusal(kind)) return kind;
-  const workload = await readLive(clusters, { ...target, kind, name: textAt(named, "name"), uid: "" });
-  return isRefusal(workload) ? workload : { ...live, workload };
+  return isRefusal(kind) ? kind : readLive(clusters, { ...ref, kind, name: textAt(named, "name"), uid: "" });
 }

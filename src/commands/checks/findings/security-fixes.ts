@@ -5,6 +5,7 @@ import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../
 import { typedName } from "../../../core/kube/kube.ts";
 import type { ManualFix, Problem } from "../../../core/verbs/check.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { isRollout } from "../../../kubernetes/live/rollouts.ts";
 import { byHand, describeFix, isSafeInCommand, patchCommand } from "./fixes.ts";
 
 /** Returns the kinds of weakness that an object would have. */
@@ -59,6 +60,9 @@ function ofWorkload({ ref, object }: Live, weaknesses: Weaknesses): ManualFix {
     ...["hostNetwork", "hostPID", "hostIPC"].filter((key) => spec[key] === true).map((key) => [key, false]),
     ...[...lists, ["volumes", volumes] as const].filter(([, patches]) => patches.length > 0),
   ]);
+  // A Rollout takes no strategic merge patch.
+  if (Object.keys(patch).length > 0 && isRollout(ref))
+    return byHand("Remove that access in its manifest, if it can work without", null);
   if (Object.keys(patch).length > 0)
     return byHand("If it can work without that access", patchCommand(ref, "strategic", nested(path, patch)));
   const latest = listAt(spec, "containers").find((container) => alone(container).includes("mutable-tag"));

@@ -23,7 +23,7 @@ export type Marks = (ports: Needed, object: ObjectRef, person: Person) => Promis
 const timeoutMs = 500;
 
 export const releaseMarks: Marks = async ({ clusters }, object) => {
-  if (!["Deployment", "StatefulSet", "DaemonSet"].includes(object.kind.kind)) return [];
+  if (!["Deployment", "StatefulSet", "DaemonSet", "Rollout"].includes(object.kind.kind)) return [];
   const live = await readLive(clusters, object);
   const revisions = isRefusal(live) ? live : await listRevisions(clusters, live);
   if (isRefusal(revisions)) return [];

@@ -1,5 +1,7 @@
 // Resolves the target of `changes` to the cluster, namespace and objects to search.
-// A workload includes the ConfigMaps, Secrets and Helm release that it names.
+// A workload includes the ConfigMaps, Secrets and Helm release that it names. A Rollout and the Deployment
+// in its workloadRef include each other.
+
 import { at, isJsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
@@ -8,6 +10,8 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Target } from "../../../core/verbs/params.ts";
 import { clusterFor } from "../../../kubernetes/live/cluster-scope.ts";
 import { clusterOf, gone } from "../../../kubernetes/live/live.ts";
+import { readReferred } from "../../../kubernetes/live/rollouts.ts";
+import { rolloutsRunning } from "../../../kubernetes/live/workload-ref.ts";
 import { settingsUsedBy } from "../workloads/settings-used.ts";
 
 export interface ChangesScope {
@@ -30,21 +34,28 @@ export async function changesScopeOf(clusters: Clusters, target: Target): Promis
     return { cluster, namespace, about: null, where: `${name}:${namespace}` };
   }
   if (target.kind !== "object") return { cluster, namespace: null, about: null, where: name };
-  const about = await aboutObject(cluster, target.object);
+  const about = await aboutObject(clusters, cluster, target.object);
   if (isRefusal(about)) return about;
   const { namespace } = target.object;
   return { cluster, namespace, about, where: target.object.name };
 }
 
-async function aboutObject(cluster: Cluster, object: ObjectRef): Promise<readonly ChangedObject[] | Refusal> {
+async function aboutObject(
+  clusters: Clusters,
+  cluster: Cluster,
+  object: ObjectRef,
+): Promise<readonly ChangedObject[] | Refusal> {
   const live = await cluster.read(object);
   if (isRefusal(live)) return live;
   if (live === null) return gone(object);
   const namespace = object.namespace ?? "";
   const release = textAt(live, "metadata", "annotations", "meta.helm.sh/release-name");
+  const referred = await readReferred(clusters, { ref: object, object: live });
+  const holder = isRefusal(referred) ? null : referred;
+  const related = [...(holder === null ? [] : [holder]), ...(await rolloutsRunning(cluster, object))];
   return [
-    { kind: object.kind.kind, namespace, name: object.name },
-    ...settingsUsedBy({ metadata: { namespace }, spec: podSpecOf(live) }),
+    ...[object, ...related.map(({ ref }) => ref)].map(({ kind, name }) => ({ kind: kind.kind, namespace, name })),
+    ...settingsUsedBy({ metadata: { namespace }, spec: podSpecOf(holder?.object ?? live) }),
     ...(release === "" ? [] : [{ kind: "HelmRelease", namespace, name: release }]),
   ];
 }

@@ -1,9 +1,12 @@
 // Reads a container's log from the cluster, for a pod or for the least healthy pod of a workload.
+
 import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { fullName, type KubeObject, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster, Clusters, LogText } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { rolloutHash } from "../../../kubernetes/argo-rollout.ts";
 import { clusterOf, readLive } from "../../../kubernetes/live/live.ts";
+import { isRollout, readReferred } from "../../../kubernetes/live/rollouts.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
 
 /** The number of lines read by default. */
@@ -75,13 +78,19 @@ async function podsOf(
   if (object.kind.kind === "Pod") return [live.object];
   const kind = await cluster.kindOf("pods");
   if (isRefusal(kind)) return kind;
-  const list = await cluster.list({
-    kind,
-    namespace: object.namespace,
-    labelSelector: selectorText(at(live.object, "spec", "selector")),
-    limit: 500,
-  });
-  return isRefusal(list) ? list : list.items;
+  // A Rollout may leave its selector to the Deployment in its workloadRef.
+  const referred = at(live.object, "spec", "selector") === undefined ? await readReferred(clusters, live) : null;
+  if (isRefusal(referred)) return referred;
+  const labelSelector = selectorText(at((referred ?? live).object, "spec", "selector"));
+  const list = await cluster.list({ kind, namespace: object.namespace, labelSelector, limit: 500 });
+  if (isRefusal(list)) return list;
+  return isRollout(object) ? list.items.filter((pod) => isOfRollout(pod, object)) : list.items;
+}
+
+/** Its selector also matches the pods of that Deployment, and those of Experiments. */
+function isOfRollout(pod: KubeObject, { name }: ObjectRef): boolean {
+  const set = `${name}-${textAt(pod, "metadata", "labels", rolloutHash)}`;
+  return listAt(pod, "metadata", "ownerReferences").some((owner) => textAt(owner, "name") === set);
 }
 
 function containerNames(pod: KubeObject): readonly string[] {

@@ -8,7 +8,7 @@ import type { Person } from "../../../core/person.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { dayMs } from "../../../core/time/duration.ts";
-import { podsOf } from "../../../kubernetes/pod-names.ts";
+import { podPatternOf } from "../../../kubernetes/live/workload-ref.ts";
 import { checkLogAccess, clustersOf, logServerFor } from "./log-server.ts";
 import { recentRange } from "./search-logs.ts";
 
@@ -52,7 +52,7 @@ export async function readStoredLog(
     level: null,
     namespace,
     cluster: view.matcher,
-    pods: podsOf(object),
+    pods: await podPatternOf(clusters, object),
     ...recentRange(since, requestedAt),
   };
   const found = await waitingFor(server.title, server.logs.lines(sought, max));

@@ -12,16 +12,17 @@ import { isControlledBy, numbersOf, type Revision, withoutHash } from "../../../
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { listRevisions } from "../../../kubernetes/live/revisions.ts";
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";
+import type { WorkloadWithRollouts } from "../../../kubernetes/live/workload-ref.ts";
 import { isSameNormalized } from "../../../kubernetes/normalise.ts";
 
 /** Oldest first, each with its `problem` if it has one. */
 export async function listMarkedRevisions(
   { clusters, pastChanges }: Pick<Ports, "clusters" | "pastChanges">,
-  live: Live & { readonly workload?: Live | null },
+  live: Live & Pick<WorkloadWithRollouts, "referred">,
 ): Promise<readonly Revision[] | Refusal> {
   const revisions = await listRevisions(clusters, live);
   if (isRefusal(revisions)) return revisions;
-  const holders = [live, ...(live.workload ? [live.workload] : [])];
+  const holders = [live, ...(live.referred === undefined || isRefusal(live.referred) ? [] : [live.referred])];
   const found = await Promise.all(holders.map(({ ref }) => pastChanges.of(fullName(ref))));
   const past = found
     .flat()

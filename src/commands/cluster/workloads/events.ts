@@ -1,8 +1,10 @@
 // Lists and formats Kubernetes events, with kubectl's sort key and counts.
+
 import { at, type Json, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { rolloutsRunning } from "../../../kubernetes/live/workload-ref.ts";
 import { ownedBy } from "./owned.ts";
 
 export interface EventLine {
@@ -44,7 +46,7 @@ export async function listEvents(cluster: Cluster, query: EventQuery): Promise<E
   const core = kind.group === "" ? kind : await cluster.kindOfManifest("v1", "Event");
   if (isRefusal(core)) return core;
   const { involved, namespace } = query;
-  const owned = involved === undefined || query.withOwned !== true ? null : ownedBy(involved);
+  const owned = involved === undefined || query.withOwned !== true ? null : await ownedWithRollouts(cluster, involved);
   const selector = [
     ...(involved === undefined || owned !== null ? [] : [selectorOf(involved)]),
     ...(query.warningsOnly === true ? ["type=Warning"] : []),
@@ -60,6 +62,12 @@ export async function listEvents(cluster: Cluster, query: EventQuery): Promise<E
     page = await cluster.list({ ...asked, from: page.next });
   }
   return page;
+}
+
+async function ownedWithRollouts(cluster: Cluster, object: ObjectRef): Promise<ReturnType<typeof ownedBy>> {
+  const owners = [object, ...(await rolloutsRunning(cluster, object)).map(({ ref }) => ref)];
+  const tests = owners.flatMap((owner) => ownedBy(owner) ?? []);
+  return tests.length === 0 ? null : (involved) => tests.some((isOwned) => isOwned(involved));
 }
 
 /**

@@ -4,6 +4,7 @@ import { typedName } from "../../../core/kube/kube.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { orCommands } from "../../../core/verbs/command-text.ts";
 import { formatRolloutState, rolloutState } from "../../../kubernetes/argo-rollout.ts";
+import { isRollout } from "../../../kubernetes/live/rollouts.ts";
 import type { WorkloadWithRollouts } from "../../../kubernetes/live/workload-ref.ts";
 
 export const formatRunBy = ({ ref, rollouts }: WorkloadWithRollouts): string =>
@@ -24,9 +25,10 @@ export function redirectToRollout(live: WorkloadWithRollouts, verb: string, rest
   );
 }
 
-/** A Deployment can have a template that its Rollout has not finished. That is not `already-so`: a runbook would go on. */
-export function checkRolledOut({ ref, rollouts }: WorkloadWithRollouts): Refusal | null {
-  const behind = rollouts.find(({ object }) => !rolloutState(object).isStable);
+/** A workload can have a template that its Rollout has not finished. That is not `already-so`: a runbook would go on. */
+export function checkRolledOut(live: WorkloadWithRollouts): Refusal | null {
+  const { ref, rollouts } = live;
+  const behind = (isRollout(ref) ? [live] : rollouts).find(({ object }) => !rolloutState(object).isStable);
   if (behind === undefined) return null;
   return refuse(
     "not-confirmed",

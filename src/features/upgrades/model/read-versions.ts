@@ -17,8 +17,7 @@ export async function readVersions(
     const denied = isRefusal(kinds) ? kinds.message : here.ports.checks.denies("versions", [here.scope]);
     if (denied !== null) missing(denied);
     if (denied !== null || isRefusal(kinds)) return [];
-    const hasRollouts = kinds.some(({ group, resource }) => group === "argoproj.io" && resource === "rollouts");
-    const { items } = await here.list(...workloadKinds, ...(hasRollouts ? ["rollouts.argoproj.io"] : []));
+    const { items } = await here.list(...workloadKinds);
     const workloads = items.flatMap(({ ref, object }) =>
       runningIn(cluster, `${ref.namespace}/${ref.kind.singular}/${ref.name}`, object),
     );

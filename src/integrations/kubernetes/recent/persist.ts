@@ -1,15 +1,20 @@
-// Saves recent cluster changes across restarts, and watches ConfigMaps and Secrets where the bot may.
+// Saves recent cluster changes across restarts, and watches ConfigMaps, Secrets and Rollouts where the bot may.
+import type { Access } from "../../../core/kube/access.ts";
+import { collectionPath, resourceName } from "../../../core/kube/kube.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Log } from "../../../core/ports/log.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
+import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
 import { canI } from "../access.ts";
 import type { Api } from "../api.ts";
 import type { BackOff } from "../back-off.ts";
 import type { WorkloadCache } from "../cache.ts";
-import { reflect } from "../reflector.ts";
+import type { Discovery } from "../discovery.ts";
+import { type ReflectorParts, reflect } from "../reflector.ts";
 import { listAccess } from "../visibility.ts";
 import type { RecentChanges } from "./recent.ts";
+import type { ChangeTracker } from "./tracker.ts";
 
 /** Stores each cluster's recent changes as text between two runs. */
 export interface RecentChangesStore {
@@ -60,26 +65,44 @@ export async function persistChanges(
 /** A permission that is granted later is noticed within this time. */
 const askAgainMs = 10 * minuteMs;
 
-/**
- * Requests metadata only. Checks the permission first: a denied read of Secrets would alarm readers of the cluster's
- * audit log.
- */
-export async function watchSettings(
-  { api, clock, log, recent }: Parts,
-  kind: "ConfigMap" | "Secret",
-  { backOff, signal }: { readonly backOff: BackOff; readonly signal: AbortSignal },
-): Promise<void> {
+interface Watching {
+  readonly backOff: BackOff;
+  readonly signal: AbortSignal;
+}
+
+/** Requests metadata only. */
+export function watchSettings(parts: Parts, kind: "ConfigMap" | "Secret", watching: Watching): Promise<void> {
   const resource = `${kind.toLowerCase()}s`;
-  const sink = recent.settingSink(kind);
+  const what = { path: `/api/v1/${resource}`, sink: parts.recent.settingSink(kind), isMetadataOnly: true } as const;
+  return watchWhereAllowed(parts, listAccess(resource, null), what, watching);
+}
+
+/** Starts once the cluster has Argo Rollouts. */
+export async function watchRollouts(parts: Parts, discovery: Discovery, watching: Watching): Promise<void> {
+  while (!watching.signal.aborted) {
+    const kinds = await discovery.kinds();
+    const kind = isRefusal(kinds) ? undefined : kinds.find((one) => resourceName({ kind: one }) === rolloutResource);
+    if (kind !== undefined) {
+      const what = { path: collectionPath(kind, null), sink: parts.recent.workloadSink(kind), mayBeGone: true };
+      return watchWhereAllowed(parts, listAccess(kind.resource, null, kind.group), what, watching);
+    }
+    await parts.clock.wait(askAgainMs, watching.signal);
+  }
+}
+
+/** Checks the permission first: a denied read of Secrets would alarm readers of the cluster's audit log. */
+async function watchWhereAllowed(
+  { api, clock, log }: Parts,
+  access: Access,
+  what: Pick<ReflectorParts, "path" | "isMetadataOnly" | "mayBeGone"> & { readonly sink: ChangeTracker },
+  { backOff, signal }: Watching,
+): Promise<void> {
   while (!signal.aborted) {
-    const rights = await Promise.all(
-      ["list", "watch"].map((verb) => canI(api, null, { ...listAccess(resource, null), verb })),
-    );
-    if (rights.every((right) => !isRefusal(right) && right.allowed)) {
-      const path = `/api/v1/${resource}`;
-      await reflect({ api, clock, log, backOff, path, sink, mayBeForbidden: true, isMetadataOnly: true }, signal);
-    } else {
-      sink.forbidden();
+    const rights = await Promise.all(["list", "watch"].map((verb) => canI(api, null, { ...access, verb })));
+    if (rights.every((right) => !isRefusal(right) && right.allowed))
+      await reflect({ api, clock, log, backOff, mayBeForbidden: true, ...what }, signal);
+    else {
+      what.sink.forbidden();
       await clock.wait(askAgainMs, signal);
     }
   }

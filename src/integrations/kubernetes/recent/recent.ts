@@ -31,6 +31,10 @@ export class RecentChanges {
     return this.#source(kind.resource, workloadsOf(kind.kind));
   }
 
+  get watchesRollouts(): boolean {
+    return this.#sources.has("rollouts");
+  }
+
   nodeSink(): ChangeTracker {
     return this.#source("nodes", nodes);
   }

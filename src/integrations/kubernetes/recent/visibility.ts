@@ -22,13 +22,16 @@ const watched: readonly Watched[] = [
   { resource: "nodes", group: "", kinds: ["Node"] },
 ];
 
+const rollouts: Watched = { resource: "rollouts", group: "argoproj.io", kinds: ["Rollout"] };
+
 /** Removes what the person may not list. Refuses if the access review fails. */
 export async function visibleChanges(
   reviews: SubjectReviews,
   seen: SeenChanges,
   { namespace, about }: ChangesQuery,
+  withRollouts = false,
 ): Promise<SeenChanges | Refusal> {
-  const asked = watched.filter(
+  const asked = [...watched, ...(withRollouts ? [rollouts] : [])].filter(
     ({ resource, kinds }) =>
       (about === undefined || about.some((one) => kinds.includes(one.kind))) &&
       (namespace === null || resource !== "nodes"),

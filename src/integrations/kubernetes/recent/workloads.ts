@@ -13,6 +13,8 @@ interface Workload extends ObjectSnapshot {
   readonly isPaused: boolean;
   readonly images: readonly string[];
   readonly restartedAt: string;
+  /** A Rollout restarts without a new template. */
+  readonly restartAt?: string;
   /** A short digest of the pod template. */
   readonly template: string;
 }
@@ -27,6 +29,7 @@ function keep(object: JsonObject): Workload {
     isPaused: at(object, "spec", "paused") === true,
     images: containers.map((one) => textAt(one, "image")),
     restartedAt: textAt(template, "metadata", "annotations", "kubectl.kubernetes.io/restartedAt"),
+    ...(at(object, "spec", "restartAt") === undefined ? {} : { restartAt: textAt(object, "spec", "restartAt") }),
     template: createHash("sha256").update(JSON.stringify(template)).digest("base64").slice(0, 8),
   };
 }
@@ -34,6 +37,7 @@ function keep(object: JsonObject): Workload {
 function changed(before: Workload, now: Workload): readonly DetectedChange[] {
   if (before.generation === now.generation) return [];
   const told: DetectedChange[] = [...ofTemplate(before, now)];
+  if (now.restartAt !== undefined && before.restartAt !== now.restartAt) told.push({ what: "restarted" });
   if (before.replicas !== now.replicas)
     told.push({ what: "scaled", field: "replicas", from: String(before.replicas), to: String(now.replicas) });
   if (before.isPaused !== now.isPaused) told.push({ what: now.isPaused ? "paused" : "resumed" });

@@ -1,0 +1,44 @@
+// Adds to an outside system's answer about a Deployment that its pods are named after a Rollout.
+
+import { typedName } from "../../../core/kube/kube.ts";
+import type { Message, Part } from "../../../core/messages/message.ts";
+import type { Ports } from "../../../core/ports/index.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import type { AnyAction } from "../../../core/verbs/action.ts";
+import type { Target } from "../../../core/verbs/params.ts";
+import { rolloutsRunning } from "../../../kubernetes/live/workload-ref.ts";
+
+/** How long the answer waits for the cluster, which may be down while its metrics are not. */
+const timeoutMs = 500;
+
+/** Wraps a read verb that has a `target` parameter, and finds pods by the target's name. */
+export function withRunByNote(verb: AnyAction): AnyAction {
+  return {
+    ...verb,
+    needs: [...new Set([...verb.needs, "clusters", "clock"] as const)],
+    async observe(ports: Pick<Ports, "clusters" | "clock">, args: { readonly target?: Target }, commandContext) {
+      const [facts, note] = await Promise.all([
+        verb.observe?.(ports, args, commandContext),
+        noteOn(ports, args.target),
+      ]);
+      const said = isRefusal(facts) ? facts : verb.answer?.(facts, args, commandContext);
+      if (said === undefined || note === null) return said;
+      if (isRefusal(said)) return { ...said, message: `${said.message} ${note}` };
+      const part: Part = { kind: "text", icon: "warn", text: [note] };
+      return { ...said, parts: [part, ...said.parts] };
+    },
+    answer: (said: Message) => said,
+  };
+}
+
+async function noteOn({ clusters, clock }: Pick<Ports, "clusters" | "clock">, target?: Target): Promise<string | null> {
+  if (target?.kind !== "object") return null;
+  const { object } = target;
+  const ended = new AbortController();
+  const late = clock.wait(timeoutMs, ended.signal).then(() => []);
+  const rollouts = await Promise.race([rolloutsRunning(clusters.get(object.cluster), object), late]);
+  ended.abort();
+  const other = rollouts.find(({ ref }) => ref.name !== object.name);
+  if (other === undefined) return null;
+  return `The pods of ${object.name} are run by Rollout ${other.ref.name}, and have its name. To see them, ask about ${typedName(other.ref)}.`;
+}

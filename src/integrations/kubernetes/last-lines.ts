@@ -1,0 +1,87 @@
+// Keeps the last lines of a log of any length, and only the start of a line that is too long.
+
+import { redact } from "../../core/secrets/secrets.ts";
+
+export interface LineLimits {
+  readonly maxBytes: number;
+  readonly maxLineBytes: number;
+}
+
+interface Line {
+  readonly parts: Uint8Array[];
+  /** With its line break. */
+  length: number;
+  kept: number;
+}
+
+/** Redaction recognises a secret within this many bytes of its start, so more is kept than is shown. */
+const marginBytes = 4_096;
+const lineBreak = 0x0a;
+
+export class LastLines {
+  readonly #limits: LineLimits;
+  #lines: Line[] = [];
+  #first = 0;
+  #bytes = 0;
+  #isOpen = false;
+  hasDropped = false;
+
+  constructor(limits: LineLimits) {
+    this.#limits = limits;
+  }
+
+  add(chunk: Uint8Array): void {
+    for (let from = 0; from < chunk.length; ) {
+      const end = chunk.indexOf(lineBreak, from) + 1;
+      this.#append(chunk.subarray(from, end || chunk.length));
+      this.#isOpen = end === 0;
+      from = end || chunk.length;
+    }
+    this.#lines = this.#lines.slice(this.#first);
+    this.#first = 0;
+  }
+
+  get count(): number {
+    return this.#lines.length;
+  }
+
+  get shortened(): number {
+    return this.#lines.filter((line) => this.#isTooLong(line)).length;
+  }
+
+  get text(): string {
+    return this.#lines
+      .map((line) => (this.#isTooLong(line) ? this.#startOf(line) : Buffer.concat(line.parts).toString("utf8")))
+      .join("");
+  }
+
+  #append(part: Uint8Array): void {
+    const { maxBytes, maxLineBytes } = this.#limits;
+    const line = (this.#isOpen ? this.#lines.at(-1) : undefined) ?? { parts: [], length: 0, kept: 0 };
+    if (!this.#isOpen) this.#lines.push(line);
+    const kept = part.subarray(0, maxLineBytes + marginBytes - line.kept);
+    if (kept.length > 0) line.parts.push(kept);
+    this.#bytes -= this.#sizeOf(line);
+    line.length += part.length;
+    line.kept += kept.length;
+    this.#bytes += this.#sizeOf(line);
+    for (; this.#bytes > maxBytes && this.#first < this.#lines.length - 1; this.#first += 1) {
+      this.#bytes -= this.#sizeOf(this.#lines[this.#first]);
+      this.hasDropped = true;
+    }
+  }
+
+  #sizeOf(line: Line | undefined): number {
+    return Math.min(line?.length ?? 0, this.#limits.maxLineBytes);
+  }
+
+  #isTooLong(line: Line): boolean {
+    return line.length > line.kept;
+  }
+
+  /** A secret that is cut in half is not recognised, so the end of what was kept is never given out. */
+  #startOf({ parts, length }: Line): string {
+    const start = redact(Buffer.concat(parts).toString("utf8")).slice(0, -marginBytes).toWellFormed();
+    return `${start}… (the start of a line of at least ${length - 1} bytes)\n`;
+  }
+}
