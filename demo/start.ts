@@ -13,7 +13,7 @@ import { botRights, DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens, seedDemo } from ".
 import { helmSample } from "./cluster/seed/helm.ts";
 import { seedQueryCluster } from "./cluster/seed/query-cluster.ts";
 import { DEMO_REAPER, signInRights } from "./cluster/seed/rights.ts";
-import { seedRollouts } from "./cluster/seed/rollouts.ts";
+import { seedMigratedRollout, seedRollouts } from "./cluster/seed/rollouts.ts";
 import { seedStorefront } from "./cluster/seed/storefront.ts";
 import { type DemoCluster, ensureConfig } from "./config.ts";
 import { lockDirectory } from "./directory-lock.ts";
@@ -183,6 +183,7 @@ async function startSample(directory: string, podReadyMs: () => number): Promise
     seed: (objects, nowMs) => {
       seedDemo(objects, nowMs);
       seedRollouts(objects);
+      seedMigratedRollout(objects, clusterGroup("engineers"));
       seedSpark(objects);
       seedQuality(objects, nowMs);
       for (const manifest of helmSample()) objects.put(manifest);

@@ -101,7 +101,10 @@ test("helm status, resize, a drill and a rollback without history name the Rollo
   assert.match(await bench.read("helm status till -n web"), /run by Rollout cash: Revision 1 has 100%/);
   assert.match(await refusalOf("resize web/till to 6"), /`\/ops resize production:web\/rollout\/cash to 6`/);
   assert.match((await planned("resize production:web/rollout/cash to 6")).title, /from 4 to 6/);
-  assert.match(await refusalOf("drill start service-down web/till"), /Rollout cash.*can't scale a Rollout/);
+  assert.match(
+    await refusalOf("drill start service-down web/till"),
+    /`\/ops drill start service-down production:web\/rollout\/cash for 30m`/,
+  );
   assert.match(await refusalOf("rollback web/till"), /`\/ops rollback production:web\/rollout\/cash`/);
 });
 

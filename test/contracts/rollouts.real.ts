@@ -5,18 +5,26 @@ import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
-import { programsFor } from "../cluster/build.ts";
-import { type Started, startProcess } from "../cluster/component-process.ts";
-import { filesOfModule } from "../cluster/operator-crds.ts";
+import { releaseOf } from "../../demo/cluster/seed/rollouts.ts";
+import { selectorOf } from "../../demo/cluster/seed/workload.ts";
+import { installMigratedRollout, startArgoRollouts } from "../cluster/company/rollouts.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
 import { enforceByWebhook, withWebhook } from "../support/admission.ts";
-import { oneApproval } from "../support/chat.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { ana, ben, startBotEnv } from "../support/test-env.ts";
-import { expiringClock, livingPods, namespace, type RolloutHarness, rolloutContract, viewers } from "./rollouts.ts";
+import { workloadVerbsContract } from "./rollout-workload-verbs.ts";
+import {
+  contractConfig,
+  expiringClock,
+  livingPods,
+  namespace,
+  type RolloutHarness,
+  rolloutContract,
+  viewers,
+} from "./rollouts.ts";
 import { workloadRefContract } from "./workload-ref.ts";
 
 let cluster: TestCluster;
@@ -29,50 +37,17 @@ const send = (text: string, ...args: readonly string[]) =>
   output(cluster.kubectlWithInput("admin", text, ...args, "-f", "-"));
 const there = (...args: readonly string[]) => output(cluster.kubectl("admin", "-n", namespace, ...args));
 
-async function startController(directory: string): Promise<Started> {
-  const kinds = ["rollout", "experiment", "analysis-run", "analysis-template", "cluster-analysis-template"];
-  const crds = await filesOfModule(
-    "argo-rollouts",
-    "github.com/argoproj/argo-rollouts",
-    kinds.map((kind) => `manifests/crds/${kind}-crd.yaml`),
-  );
-  await send(crds, "apply", "--server-side");
-  await send(crds, "wait", "--for=condition=Established");
-  const say = (line: string) => process.stderr.write(`test bed: ${line}\n`);
-  const programs = await programsFor({ environment: process.env, say }, ["argo-rollouts"]);
-  return startProcess({
-    name: "argo-rollouts",
-    program: programs.get("argo-rollouts") ?? "",
-    args: [
-      ...[
-        "--kubeconfig",
-        cluster.kubeconfig("admin"),
-        "--namespaced",
-        "--namespace",
-        namespace,
-        "--leader-elect=false",
-      ],
-      // It would listen on every address of the machine. With these it logs an error and opens no port.
-      ...["--metricsPort=-1", "--healthzPort=-1"],
-    ],
-    logFile: join(directory, "argo-rollouts.log"),
-    environment: { POD_NAMESPACE: namespace },
-    directory,
-  });
-}
-
 test("the real controller of Argo Rollouts does what the verbs ask, and the API server sees the person", async (t) => {
   const directory = mkdtempSync(join(tmpdir(), "countersign-real-"));
   await createNamespace(cluster, namespace);
-  const controller = await startController(directory);
-  t.after(() => controller.stop());
+  const controller = await startArgoRollouts(t, cluster, namespace);
   await there("create", "serviceaccount", "bot");
   const token = (await there("create", "token", "bot")).trim();
   const kubeconfig = join(directory, "bot.kubeconfig");
   writeFileSync(kubeconfig, kubeconfigText(cluster, [{ context: "bot", user: "bot", token }], "bot"), { mode: 0o600 });
   // Names and a group of its own: other tests share the cluster.
   const config = (text: string) =>
-    withWebhook(withMapping(oneApproval(text))).replace("[readers, operators]", "[releasers]");
+    withWebhook(withMapping(contractConfig(text))).replace("[readers, operators]", "[releasers]");
   const place = await startBotEnv(t, { directory, kubeconfig, context: "bot", config });
   const rights = await printedRights([
     "--config",
@@ -97,6 +72,7 @@ test("the real controller of Argo Rollouts does what the verbs ask, and the API 
   const bed: RolloutHarness = {
     place,
     expire,
+    migrate: (name, deployment) => installMigratedRollout(cluster, name, { namespace, deployment }),
     put: (object) => send(JSON.stringify(object), "create"),
     edit: (kind, name, patch) => there("patch", kind, name, "--type=merge", "-p", JSON.stringify(patch)),
     get: async (kind, name) => JSON.parse(await there("get", kind, name, "-o", "json")),
@@ -104,7 +80,28 @@ test("the real controller of Argo Rollouts does what the verbs ask, and the API 
     stopController: () => controller.stop(),
   };
   await workloadRefContract(t, bed);
+  await workloadVerbsContract(t, bed);
   await rolloutContract(t, bed);
+  await t.test(
+    "Guarantee (delivery): In an enforced namespace, a person can't start pods through an Experiment or an AnalysisRun",
+    async () => {
+      const template = releaseOf("trial", "v9");
+      const pod = {
+        spec: { restartPolicy: "Never", containers: [{ name: "trial", image: "registry.example/trial:v9" }] },
+      };
+      const metrics = [{ name: "job", provider: { job: { spec: { template: pod } } } }];
+      const specs = {
+        Experiment: { templates: [{ name: "t", selector: { matchLabels: selectorOf("trial") }, template }] },
+        AnalysisRun: { metrics },
+        AnalysisTemplate: { metrics },
+      };
+      for (const [kind, spec] of Object.entries(specs)) {
+        const object = { apiVersion: "argoproj.io/v1alpha1", kind, metadata: { name: "trial", namespace }, spec };
+        const created = send(JSON.stringify(object), "create", "--as=mallory", "--as-group=system:masters");
+        await assert.rejects(created, /No approved plan/, kind);
+      }
+    },
+  );
   const writers = (await cluster.auditEvents())
     .filter(({ user, verb }) => user.username === `system:serviceaccount:${namespace}:bot` && verb === "patch")
     .map(({ impersonatedUser }) => impersonatedUser?.username);

@@ -13,6 +13,7 @@ import { objectOf } from "../support/backup-tools.ts";
 import {
   approve,
   messageText,
+  oneApproval,
   requestAndComplete,
   requestChange,
   sendCommand,
@@ -30,6 +31,8 @@ export interface RolloutHarness {
   get(kind: string, name: string): Promise<Json>;
   /** Names of its pods that are not being deleted. */
   pods(name: string): Promise<readonly string[]>;
+  /** Installs a Rollout under an autoscaler, with a Deployment in its `workloadRef`. */
+  migrate(name: string, deployment: string): unknown;
   stopController(): unknown;
   /** Lets the bot's deadline for a result pass. */
   readonly expire: () => void;
@@ -66,9 +69,27 @@ export const livingPods = (pods: readonly Json[], of: string): readonly string[]
     .map((pod) => textAt(pod, "metadata", "name"))
     .filter((name) => name.startsWith(`${of}-`));
 
+/** The contract has more commands and votes in a minute than one person may send. */
+export const contractConfig = (text: string): string =>
+  `${oneApproval(text)}limits: { commandsPerMinute: 1000, votesPerMinute: 1000 }\n`;
+
+export const ended = /is done and verified|failed|not confirmed|interrupted/;
+
+/** Approves the command, and waits until its card shows the Rollout at a pause. It must not end before that. */
+export async function atPause(place: BotEnv, command: string, name: string) {
+  const card = await requestChange(place, ana, command);
+  await approve(place, ben, card);
+  const now = await until({ what: `${command} waits`, withinMs: 60_000 }, async () => {
+    const shown = place.slack.messages(card.channel).find(({ ts }) => ts === card.ts);
+    const isThere = shown !== undefined && messageText(shown).includes(`Rollout ${name} waits at a pause`);
+    return isThere || ended.test(shown?.text ?? "") ? shown : undefined;
+  });
+  assert.doesNotMatch(now.text, ended, messageText(now));
+  return card;
+}
+
 export async function rolloutContract(t: TestContext, bed: RolloutHarness): Promise<void> {
   const { place } = bed;
-  const ended = /is done and verified|failed|not confirmed|interrupted/;
   const done = async (command: string, says: RegExp) => {
     const card = await requestAndComplete(place, ana, `${command} -n ${namespace}`, ended);
     assert.match(card, /is done and verified/);
@@ -124,11 +145,21 @@ export async function rolloutContract(t: TestContext, bed: RolloutHarness): Prom
     assert.equal(await status("web", "currentStepIndex"), 1);
   });
 
-  await t.test("a full promotion skips the steps, and an undo after it goes through them", async () => {
-    await done("promote web --full", /Fully rolled out. Revision 3 has 100%/);
-    await done("undo web --to 1", /not fully rolled out. Revision 4 has 25%/);
-    assert.match(await image("Rollout", "web"), /:v1$/);
-  });
+  await t.test(
+    "a full promotion skips the steps, and an undo after it is done only when it has passed them",
+    async () => {
+      await done("promote web --full", /Fully rolled out. Revision 3 has 100%/);
+      const undo = await atPause(place, "undo releases/web --to 1", "web");
+      assert.match(
+        await sendCommand(place, ben, "undo releases/web --to 4"),
+        /has not rolled it out. Revision 4 has 25%/,
+      );
+      await done("promote web", /waits at a pause.*Revision 4 has 50%/);
+      await done("promote web", /Fully rolled out/);
+      assert.match(await waitForCardText(place, undo, ended), /is done and verified.*Revision 4 has 100%/s);
+      assert.match(await image("Rollout", "web"), /:v1$/);
+    },
+  );
 
   await t.test("blue-green switches its Service, and an undo changes the workload that it refers to", async () => {
     await done("promote blue", /Fully rolled out. Revision 2 has 100% of the traffic/);
@@ -151,6 +182,7 @@ export async function rolloutContract(t: TestContext, bed: RolloutHarness): Prom
   });
 
   await t.test("without a controller nothing is confirmed, and an abort does not wait for a promotion", async () => {
+    await release("web", "v5");
     await bed.stopController();
     const followed = async (command: string) => {
       const card = await requestChange(place, ana, command);

@@ -6,18 +6,9 @@ import { selectorOf } from "../../demo/cluster/seed/workload.ts";
 import { at, numberAt, textAt } from "../../src/core/json/json.ts";
 import { until } from "../cluster/until.ts";
 import { objectOf } from "../support/backup-tools.ts";
-import {
-  approve,
-  messageText,
-  requestAndComplete,
-  requestChange,
-  sendCommand,
-  waitForCardText,
-} from "../support/chat.ts";
+import { messageText, requestAndComplete, sendCommand, waitForCardText } from "../support/chat.ts";
 import { ana, ben } from "../support/test-env.ts";
-import { namespace, type RolloutHarness } from "./rollouts.ts";
-
-const ended = /is done and verified|failed|not confirmed|interrupted/;
+import { atPause, ended, namespace, type RolloutHarness } from "./rollouts.ts";
 
 export async function workloadRefContract(t: TestContext, bed: RolloutHarness): Promise<void> {
   const { place } = bed;
@@ -39,21 +30,9 @@ export async function workloadRefContract(t: TestContext, bed: RolloutHarness): 
     );
   }
 
-  /** Approves the command, and waits until its card shows the Rollout at its pause. */
-  async function atPause(command: string, name: string) {
-    const card = await requestChange(place, ana, command);
-    assert.match(messageText(card), new RegExp(`run by Rollout ${name} `));
-    await approve(place, ben, card);
-    await eventually(`${command} waits`, async () => {
-      const now = place.slack.messages(card.channel).find(({ ts }) => ts === card.ts);
-      assert.doesNotMatch(now?.text ?? "", ended);
-      return now !== undefined && messageText(now).includes(`Rollout ${name} waits at a pause`);
-    });
-    return card;
-  }
-
   async function doneOncePromoted(command: string, name: string, tag: string) {
-    const card = await atPause(command, name);
+    const card = await atPause(place, command, name);
+    assert.match(messageText(card), new RegExp(`run by Rollout ${name} `));
     await done(`promote ${namespace}/rollout/${name} --full`);
     assert.match(await waitForCardText(place, card, ended), /is done and verified.*Fully rolled out/s);
     await eventually(`all pods run ${tag}`, async () => {
@@ -81,7 +60,7 @@ export async function workloadRefContract(t: TestContext, bed: RolloutHarness): 
 
   await t.test("status and diagnose tell of the Rollout, and a release that is aborted has failed", async () => {
     const command = "set image releases/till *=registry.example/till:v3";
-    const card = await atPause(command, "till");
+    const card = await atPause(place, command, "till");
     assert.match(await sendCommand(place, ben, command), /Rollout till has not rolled it out/);
     const status = await sendCommand(place, ana, "status releases/till");
     assert.match(status, /paused.*2 wanted.*Rollout till: 2 of 2 ready.*50% of the pods/s);

@@ -1,10 +1,16 @@
 // A fake HorizontalPodAutoscaler controller that reports status and never changes the replica count.
+
 import { asString, at } from "../json.ts";
 import type { KubeObject } from "../object.ts";
+import { ROLLOUTS } from "./argo-rollout.ts";
 import { type ControllerContext, condition, now, numberAt, setStatus } from "./context.ts";
 
 const RESOURCE = "autoscaling/horizontalpodautoscalers";
-const TARGETS: Readonly<Record<string, string>> = { Deployment: "apps/deployments", StatefulSet: "apps/statefulsets" };
+const TARGETS: Readonly<Record<string, string>> = {
+  Deployment: "apps/deployments",
+  StatefulSet: "apps/statefulsets",
+  Rollout: ROLLOUTS,
+};
 
 export function reconcileAutoscaler(context: ControllerContext, autoscaler: KubeObject): void {
   const kind = asString(at(autoscaler, "spec", "scaleTargetRef", "kind"));

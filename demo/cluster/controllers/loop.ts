@@ -98,7 +98,7 @@ export class ControllerLoop {
     if (resource === "/pods") this.#enqueueAll(["/services", "policy/poddisruptionbudgets"], object.metadata.namespace);
     if (resource === "apps/deployments") this.#enqueueAll([ROLLOUTS], object.metadata.namespace);
     if (resource === "/nodes") this.#enqueueUnscheduled();
-    if (resource === "apps/deployments" || resource === "apps/statefulsets")
+    if (["apps/deployments", "apps/statefulsets", ROLLOUTS].includes(resource))
       this.#enqueueAll(["autoscaling/horizontalpodautoscalers"], object.metadata.namespace);
     for (const reference of asObjects(object.metadata.ownerReferences)) this.#wakeWaitingOwner(asString(reference.uid));
     if (object.metadata.namespace !== undefined) this.#wakeWaitingNamespace(object.metadata.namespace);

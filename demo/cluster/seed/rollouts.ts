@@ -1,4 +1,4 @@
-// The namespace `releases`: a canary of Argo Rollouts that waits to be promoted.
+// The namespace `releases`: a canary of Argo Rollouts that waits to be promoted, and one that was a Deployment.
 import { templateHash } from "../identity.ts";
 import { at, clone, ensureObject, type JsonObject } from "../json.ts";
 import { controllerReference } from "../object.ts";
@@ -31,6 +31,45 @@ export function rollout(name: string, spec: JsonObject): JsonObject {
     metadata: { name, namespace: "releases" },
     spec: { replicas: 4, selector: { matchLabels: selectorOf(name) }, strategy: { canary: { steps } }, ...spec },
   };
+}
+
+/**
+ * As Argo's guide to migrating leaves it: the Deployment keeps the template and the selector and has no pods, and the
+ * autoscaler targets the Rollout.
+ */
+export function migrated(name: string, { deployment = name, namespace = "releases" } = {}): readonly JsonObject[] {
+  const selector = { matchLabels: selectorOf(deployment) };
+  const workloadRef = { apiVersion: "apps/v1", kind: "Deployment", name: deployment };
+  const strategy = { canary: { steps: [{ setWeight: 50 }, { pause: {} }] } };
+  const target = { apiVersion: "argoproj.io/v1alpha1", kind: "Rollout" };
+  return [
+    {
+      apiVersion: "apps/v1",
+      kind: "Deployment",
+      metadata: { name: deployment, namespace },
+      spec: { replicas: 0, selector, template: releaseOf(deployment, "v1") },
+    },
+    { ...target, metadata: { name, namespace }, spec: { replicas: 2, workloadRef, strategy } },
+    {
+      apiVersion: "autoscaling/v2",
+      kind: "HorizontalPodAutoscaler",
+      metadata: { name, namespace },
+      spec: { scaleTargetRef: { ...target, name }, minReplicas: 2, maxReplicas: 6 },
+    },
+  ];
+}
+
+/** After `seedRollouts`. `readers` may then see the namespace's pods and logs. */
+export function seedMigratedRollout(objects: ObjectAccess, readers: string): void {
+  for (const object of migrated("ranking")) objects.put(object);
+  const apiGroup = "rbac.authorization.k8s.io";
+  objects.put({
+    apiVersion: `${apiGroup}/v1`,
+    kind: "RoleBinding",
+    metadata: { name: "acme:reader", namespace: "releases" },
+    roleRef: { apiGroup, kind: "ClusterRole", name: "acme:reader" },
+    subjects: [{ apiGroup, kind: "Group", name: readers }],
+  });
 }
 
 export function seedRollouts(objects: ObjectAccess): void {

@@ -1,5 +1,6 @@
 // Keeps the last lines of a log of any length, and only the start of a line that is too long.
 
+import { StringDecoder } from "node:string_decoder";
 import { redact } from "../../core/secrets/secrets.ts";
 
 export interface LineLimits {
@@ -81,7 +82,9 @@ export class LastLines {
 
   /** A secret that is cut in half is not recognised, so the end of what was kept is never given out. */
   #startOf({ parts, length }: Line): string {
-    const start = redact(Buffer.concat(parts).toString("utf8")).slice(0, -marginBytes).toWellFormed();
+    const redacted = Buffer.from(redact(Buffer.concat(parts).toString("utf8")));
+    // The decoder holds back a character that is cut in two.
+    const start = new StringDecoder().write(redacted.subarray(0, -marginBytes));
     return `${start}… (the start of a line of at least ${length - 1} bytes)\n`;
   }
 }
