@@ -262,3 +262,9 @@ test("--enforce takes namespaces however they are listed, and refuses what would
   ])
     assert.match((await runCli(["rbac", ...words])).err, says);
 });
+
+test("--enforce guards the kinds from which an exempt controller makes pods", async (t) => {
+  const [policy] = await printedRights(["--config", file(t), "--enforce", "shop"]);
+  for (const resource of ["experiments", "analysisruns", "analysistemplates", "kustomizations", "helmreleases"])
+    assert.ok(JSON.stringify(policy).includes(`"${resource}"`), resource);
+});

@@ -139,7 +139,7 @@ describe("the verbs on Rollouts", () => {
     assert.match(await refused("undo checkout --to 41"), /`\/ops rollback checkout --to.41`/);
     assert.match(await refused("abort r-4k7m2qx"), /`\/ops cancel r-4k7m2qx`/);
     assert.match(await refused("resume recommender"), /\/ops promote/);
-    assert.match(await refused("undo recommender --to 2"), /already runs revision 2/);
+    assert.match(await refused("undo recommender --to 2"), /has not rolled it out. Revision 2/);
     set(aborted);
     assert.match(await refused("promote recommender"), /\/ops retry/);
     set({ abort: null, abortedAt: null, stableRS: paused.currentPodHash });

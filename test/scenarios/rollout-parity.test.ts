@@ -17,7 +17,7 @@ import { sharedWholeDemo } from "../support/whole-demo.ts";
 
 /** What is typed, and what the answer says. NAME stands for the workload. */
 const table: Readonly<Record<string, readonly [command: string, says: string]>> = {
-  status: ["status NAME", "pods ready"],
+  status: ["status NAME", "2 of 2"],
   diagnose: ["diagnose NAME", "NAME"],
   describe: ["describe NAME", "kind: KIND"],
   logs: ["logs NAME", "Log of NAME-"],
@@ -122,6 +122,7 @@ async function install(sort: keyof typeof kinds, name: string): Promise<void> {
   }
   if (name.endsWith("-paused")) objects.edit(where(kind, name), { spec: { paused: true } });
 }
+await sendCommandUntilSettled(testEnv, ana, "changes recommender", /^(?!.*was created)/s);
 await Promise.all(names.flatMap((sort) => [install(sort, sort), install(sort, `${sort}-paused`)]));
 
 test("the table has every verb that takes a Deployment", () => {
@@ -177,7 +178,7 @@ test("the reads of a Deployment without pods lead to those of its Rollout", asyn
 });
 
 test("a misspelt name is corrected to a Rollout's, and one that two namespaces have is not guessed", async () => {
-  assert.match(await sendCommand(testEnv, ana, "logs canari"), /Did you mean .*parity\/rollout\/canary/);
+  assert.match(await sendCommand(testEnv, ana, "logs canari"), /Did you mean .*parity\/rollout\/canary/s);
   objects.put({
     ...rollout("search", { template: releaseOf("search", "v1") }),
     metadata: { name: "search", namespace: "parity" },

@@ -89,7 +89,7 @@ function printed(bot: string, access: AccessConfig): readonly JsonObject[] {
   const objects = rbacObjects({
     bot: { kind: "User", name: bot },
     verbs: [...verbs.values()].map(({ name, access }) => ({ role: roleOf(name), access: access ?? [] })),
-    listed: written.map((one) => ({ group: one, resource: "*" })),
+    listed: [...written.map((one) => ({ group: one, resource: "*" })), { group: "argoproj.io", resource: "rollouts" }],
     namespaces: null,
     clusterScoped: true,
     standing: false,
