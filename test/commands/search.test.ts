@@ -65,7 +65,8 @@ function clustersWith(
     reviews.push([name, subject, access]);
     return { allowed: readable[name]?.includes(access.namespace) === true, reason: "" };
   };
-  const get = (name: string) => (names.includes(name) ? { info: { name }, canI: canI(name) } : null);
+  const get = (name: string) =>
+    names.includes(name) ? { info: { name }, canI: canI(name), kinds: async () => [] } : null;
   return { all: () => names.map((name) => ({ name })), get } as unknown as Clusters;
 }
 

@@ -131,7 +131,10 @@ for (const [text, expected, clusters, context] of rows)
   test(`${text} means ${expected}`, async () => assert.equal(nameOf(await meant(text, clusters, context)), expected));
 
 const refusals: readonly (readonly [string, RegExp, Clusters?, DefaultScope?])[] = [
-  ["rollback", /^missing-argument: rollback needs a target \(the workload\)\. Example: `\/ops rollback checkout`$/],
+  [
+    "rollback",
+    /^missing-argument: rollback needs a target \(the workload or Rollout\)\. Example: `\/ops rollback checkout`$/,
+  ],
   ["metrics", /^missing-argument: .*Example: `\/ops metrics errors checkout`$/],
   ["freeze", /^missing-argument: .*Example: `\/ops freeze production for 2h because payment migration`$/],
   ["scale -n shop because of the sale", /Example: `\/ops scale checkout 5 -n shop because the sale`$/],

@@ -206,8 +206,8 @@ test("without the right to watch Secrets the bot does not try", async () => {
     });
     at.clusters.start();
     await eventually(() => at.server.heard.some(({ path }) => path === "/api/v1/configmaps"));
-    // Certificates, which this cluster lacks, are asked for again after the same time.
-    await eventually(() => at.clock.waits.filter((ms) => ms === 600_000).length === 2);
+    // Certificates and Rollouts, which this cluster lacks, are asked for again after the same time.
+    await eventually(() => at.clock.waits.filter((ms) => ms === 600_000).length === 3);
     const seen = await at.cluster.changes(all);
     assert.ok("unwatched" in seen);
     assert.deepEqual(seen.unwatched, ["secrets"]);
