@@ -33,7 +33,7 @@ export async function withChangedRollouts(
       ...(isUpdate ? restartRisk(planned).map(asNewlyKnown) : []),
       ...(await risksOfRestart(clusters, change, planned)).map(asNewlyKnown),
     ];
-    const steps = `Rollout ${ref.name} takes the change through its steps. It is done when fully promoted.`;
+    const steps = `The change is done when Rollout ${ref.name} has fully promoted it.`;
     result = {
       ...result,
       goals: [...result.goals, ...goals],
@@ -53,8 +53,11 @@ const isRelease = (change: PreviewedChange): boolean =>
 
 async function goalsOf(clusters: Clusters, change: PreviewedChange, planned: Live): Promise<readonly Goal[] | Refusal> {
   if (!isRelease(change)) {
-    const replicas = numberAt(planned.object, 1, "spec", "replicas");
-    return changes(change, "replicas") ? [goalOf(planned, { after: "scale", hash: "", replicas })] : [];
+    // A manifest without replicas leaves them to an autoscaler.
+    const replicas = at(planned.object, "spec", "replicas");
+    return typeof replicas === "number" && changes(change, "replicas")
+      ? [goalOf(planned, { after: "scale", hash: "", replicas })]
+      : [];
   }
   const from = await hashToLeave(clusters, change);
   const images = imagesOf(at(planned.object, "spec", "template"));
