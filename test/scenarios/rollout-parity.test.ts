@@ -120,10 +120,21 @@ async function install(sort: keyof typeof kinds, name: string): Promise<void> {
     objects.editStatus(where(kind, name), { promoteFull: true });
     await eventually(`${name} is promoted`, () => statusOf(kind, name, "phase") === "Healthy");
   }
+  const images = () =>
+    objects
+      .list("Pod", "parity")
+      .map((pod) => String(at(pod, "spec", "containers", 0, "image")))
+      .filter((image) => image.includes(`/${deployment}:`));
+  await eventually(`${name} has only new pods`, () => {
+    const isNew = images().length === 2 && images().every((image) => image.endsWith(":v2"));
+    return isNew && statusOf(kind, name, "availableReplicas") === 2;
+  });
   if (name.endsWith("-paused")) objects.edit(where(kind, name), { spec: { paused: true } });
 }
 await sendCommandUntilSettled(testEnv, ana, "changes recommender", /^(?!.*was created)/s);
 await Promise.all(names.flatMap((sort) => [install(sort, sort), install(sort, `${sort}-paused`)]));
+// The bot's cache follows the cluster a moment later.
+for (const name of names) await sendCommandUntilSettled(testEnv, ana, `status ${name}`, /^(?!.*2 of 2)/s);
 
 test("the table has every verb that takes a Deployment", () => {
   const taking = [...verbs.values()].filter(({ params }) =>
