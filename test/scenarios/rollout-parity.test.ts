@@ -131,7 +131,7 @@ async function install(sort: keyof typeof kinds, name: string): Promise<void> {
   });
   if (name.endsWith("-paused")) objects.edit(where(kind, name), { spec: { paused: true } });
 }
-await sendCommandUntilSettled(testEnv, ana, "changes recommender", /^(?!.*was created)/s);
+await sendCommandUntilSettled(testEnv, ana, "changes recommender", /^(?!.*Rollout )/s);
 await Promise.all(names.flatMap((sort) => [install(sort, sort), install(sort, `${sort}-paused`)]));
 // The bot's cache follows the cluster a moment later.
 for (const name of names) await sendCommandUntilSettled(testEnv, ana, `status ${name}`, /^(?!.*2 of 2)/s);
