@@ -1,8 +1,10 @@
 // Formats the operations and values of changes for people.
+
 import { isEviction } from "../core/kube/kube.ts";
 import type { Part } from "../core/messages/message.ts";
 import type { ObjectChange } from "../core/records/object-change.ts";
 import { visible } from "../core/text/visible.ts";
+import { formatOperation } from "../kubernetes/gitops/operation.ts";
 
 const signs = { create: "+ create", update: "~ change", delete: "- delete" } as const;
 
@@ -37,4 +39,16 @@ export function moreInDiff(hidden: number): Part {
     icon: "warn",
     text: [`${hidden} more lines are in the attached diff. Read it before you approve.`],
   };
+}
+
+/** The start or the removal of an Argo CD sync in words, or null if only its JSON says all of it. */
+export function operationLine({
+  before,
+  after,
+}: {
+  readonly before: Json | undefined;
+  readonly after: Json | undefined;
+}): string | null {
+  const [was, is] = [before, after].map((one) => (one === undefined ? "(absent)" : formatOperation(one)));
+  return was === null || is === null ? null : `operation: ${was} → ${is}`;
 }

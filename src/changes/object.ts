@@ -5,7 +5,7 @@ import { fieldDifferences } from "../kubernetes/diff.ts";
 import { sidesOf } from "../kubernetes/omitted-zeros.ts";
 import { exactDiff } from "../kubernetes/text-diff.ts";
 import type { ChangeCardContent, ChangeView } from "./change-view.ts";
-import { briefValue, operationLabelOf, valueText } from "./format.ts";
+import { briefValue, operationLabelOf, operationLine, valueText } from "./format.ts";
 import { holdsSecrets, objectContent } from "./object-content.ts";
 import { placesOfChange } from "./object-places.ts";
 
@@ -60,7 +60,9 @@ function cardOf(change: PreviewedChange, exactName: string): ChangeCardContent {
   if (change.operation !== "update") return { kind: "lines", title, lines: [] };
   const { before, after } = sidesOf(change);
   const lines = fieldDifferences(before, after).map(
-    (field) => `${field.path}: ${valueText(field.before)} → ${valueText(field.after)}`,
+    (field) =>
+      (field.path === "operation" && operationLine(field)) ||
+      `${field.path}: ${valueText(field.before)} → ${valueText(field.after)}`,
   );
   return { kind: "lines", title, lines: lines.length === 0 ? ["no visible field changes"] : lines };
 }

@@ -102,7 +102,11 @@ async function ofOwned(rollback: Rollback, plain: Plan | Refusal): Promise<Plann
     ? await planOf(planner, invoked, { ...occasion, commandContext: { ...occasion.commandContext, isAhead: true } })
     : plain;
   if (isRefusal(simulated)) return { invoked, plan: simulated };
-  const other = await through(rollback, way, aboutPlan(simulated, whereOf(planner.deps)));
+  const about = aboutPlan(simulated, whereOf(planner.deps));
+  const other = await through(rollback, way, about);
+  // A step that opens the owner's way is better than a rollback that the owner reverts.
+  const step = way.isOnlyWay === true && isRefusal(other.plan) ? other.plan.choices?.[0] : undefined;
+  if (step !== undefined && (await isAccepted(rollback, step.command))) return { invoked, plan: other.plan };
   const obstacle = checkCoversWorkload(ref, other) ?? (await refusalReason(rollback, other));
   return obstacle === null ? other : fallBack(`${way.because} The bot can't go through it: ${obstacle}`);
 }
@@ -114,22 +118,34 @@ async function wayOf(clusters: Clusters, ref: ObjectRef): Promise<RollbackRoute 
   const [claim] = claimsOf(live.object, ref);
   if (claim === undefined) return helmRollbackRoute(live.object, ref);
   const app = await provenOwner(cluster, claim, ref);
+  // A label is only a guess: Argo CD may have handed the workload over to Helm.
+  const ofHelm =
+    claim.otherwise !== undefined && (app === null || isRefusal(app)) && helmRollbackRoute(live.object, ref);
+  if (ofHelm) return ofHelm;
   if (isRefusal(app)) return { command: null, because: `Its owner can't be read: ${app.message}` };
   return app && appRollbackRoute(live.object, app.object, app.ref);
 }
+
+async function planCommand(rollback: Rollback, command: string): Promise<Planned> {
+  const { planner, invoked: typed, occasion } = rollback;
+  const parsed = parse(command, planner.deps.verbs);
+  const invoked = isRefusal(parsed)
+    ? parsed
+    : await invoke(clustersOf(rollback), parsed, { objects: [], cluster: null, namespace: null });
+  if (isRefusal(invoked)) return { invoked: typed, plan: invoked };
+  return { invoked, plan: await planOf(planner, invoked, occasion) };
+}
+
+const isAccepted = async (rollback: Rollback, command: string): Promise<boolean> =>
+  (await refusalReason(rollback, await planCommand(rollback, command))) === null;
 
 async function through(
   rollback: Rollback,
   { command, because }: RollbackRoute,
   about: ReturnType<typeof aboutPlan>,
 ): Promise<Planned> {
-  const { planner, invoked: typed, occasion } = rollback;
-  const parsed = parse(command ?? "", planner.deps.verbs);
-  const invoked = isRefusal(parsed)
-    ? parsed
-    : await invoke(clustersOf(rollback), parsed, { objects: [], cluster: null, namespace: null });
-  if (isRefusal(invoked)) return { invoked: typed, plan: invoked };
-  const plan = await planOf(planner, invoked, occasion);
+  const { invoked: typed } = rollback;
+  const { invoked, plan } = await planCommand(rollback, command ?? "");
   if (isRefusal(plan)) return { invoked, plan };
   // The card shows no notes, so the title says which way it is.
   const title = `Rollback of ${rollback.ref.name} by ${invoked.action.name}: ${plan.title}`;

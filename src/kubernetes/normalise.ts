@@ -34,7 +34,16 @@ export function normalizeObject(object: JsonObject): JsonObject {
     normalized[key] =
       key === "metadata" && isJsonObject(value) ? normalizeMetadata(value, isOwnUid) : without(value, isOwnUid);
   }
-  return normalized;
+  return withoutRepeatedSources(normalized);
+}
+
+/** An operation of Argo CD that repeats the application's sources means the same without them. */
+function withoutRepeatedSources(object: JsonObject): JsonObject {
+  if (object.kind !== "Application") return object;
+  const { sources, ...sync } = mapAt(object, "operation", "sync");
+  if (sources === undefined || canonicalJson(sources) !== canonicalJson(at(object, "spec", "sources") ?? null))
+    return object;
+  return { ...object, operation: { ...mapAt(object, "operation"), sync } };
 }
 
 /**

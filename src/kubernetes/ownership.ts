@@ -3,6 +3,7 @@
 import { at, type JsonObject, mapAt, numberAt, textAt } from "../core/json/json.ts";
 import { tryJson } from "../core/json/read-json.ts";
 import type { RiskFact } from "../core/policy/risk.ts";
+import { isAppliedByArgo } from "./gitops/claimed-owners.ts";
 import { lastAppliedAnnotation } from "./normalise.ts";
 import { selectorMatches } from "./selector.ts";
 
@@ -33,7 +34,7 @@ function gitOpsFacts(object: JsonObject, name: string): readonly RiskFact[] {
   const kustomization = label(object, "kustomize.toolkit.fluxcd.io/name");
   const release = label(object, "helm.toolkit.fluxcd.io/name");
   const owners = [
-    argo === "" ? "" : `Argo CD's application ${argo}`,
+    argo !== "" ? `Argo CD's application ${argo}` : isAppliedByArgo(object) ? "Argo CD" : "",
     kustomization === "" ? "" : `Flux's Kustomization ${kustomization}`,
     release === "" ? "" : `Flux's HelmRelease ${release}`,
   ].filter((owner) => owner !== "");
@@ -49,13 +50,18 @@ function helmFacts(object: JsonObject, name: string): readonly RiskFact[] {
   const release = annotation(object, "meta.helm.sh/release-name");
   if (release === "" && label(object, "app.kubernetes.io/managed-by") !== "Helm") return [];
   const owner = release === "" ? "Helm" : `Helm's release ${release}`;
-  const says = `${owner} owns it; the next upgrade undoes the change.`;
+  const says =
+    release === "" && isAppliedByArgo(object)
+      ? "Argo CD renders it from a Helm chart; the next sync undoes the change."
+      : `${owner} owns it; the next upgrade undoes the change.`;
   return [{ kind: "helm-owns", level: "medium", says, object: name }];
 }
 
 function kubectlFacts(object: JsonObject, name: string): readonly RiskFact[] {
   if (annotation(object, lastAppliedAnnotation) === "") return [];
-  const says = "It was applied with kubectl; the next kubectl apply undoes the change.";
+  const says = isAppliedByArgo(object)
+    ? "Argo CD applies it as kubectl does; the next sync undoes the change."
+    : "It was applied with kubectl; the next kubectl apply undoes the change.";
   return [{ kind: "kubectl-owns", level: "low", says, object: name }];
 }
 

@@ -2,6 +2,7 @@
 import { isJsonObject, type Json, type JsonObject } from "../../core/json/json.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { onlyStopsSyncing } from "../../kubernetes/gitops/argo-owners.ts";
 import type { Effect } from "./catalogue/controller.ts";
 import { effectsOf, isCustom } from "./catalogue/index.ts";
 import { fact, nameOf, type RiskFamily, sameJson } from "./fact.ts";
@@ -55,7 +56,10 @@ function factOf(effect: Exclude<Effect, "nothing">, change: PreviewedChange): re
   if (!on.includes(change.operation)) return [];
   const hosts = effect === "entrance" ? hostsOf(change.after) : "";
   const words = hosts === "" ? says : `opens ${hosts} to the outside`;
-  return [{ ...fact(kind, level, `${nameOf(change)} ${words}.`, change), catalogued: true }];
+  // A suspension deploys nothing, so it should not look alarming. A rule on this risk still stops it.
+  const isKnown = effect === "elsewhere" && onlyStopsSyncing(change.before, change.after);
+  const known = isKnown ? ({ isKnown, countsAsNew: true } as const) : {};
+  return [{ ...fact(kind, level, `${nameOf(change)} ${words}.`, change), catalogued: true, ...known }];
 }
 
 /** The object without its metadata, status and replica count. */

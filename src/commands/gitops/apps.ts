@@ -1,7 +1,7 @@
 // `apps`: shows which Argo CD and Flux apps are in sync, and why the others are not.
 
 import { type AppRow, appResources, maxApps } from "../../core/kube/gitops-app.ts";
-import type { Kind } from "../../core/kube/kube.ts";
+import { fullName, type Kind } from "../../core/kube/kube.ts";
 import { message } from "../../core/messages/message.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -10,9 +10,10 @@ import { scope } from "../../core/verbs/params.ts";
 import { appRow, appTitle, isArgo } from "../../kubernetes/gitops/app.ts";
 import { listerOf } from "../../kubernetes/live/list.ts";
 import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
-import { readSourceText } from "../../kubernetes/live/owners.ts";
 import { readChildren } from "./apps/children.ts";
+import { readDetails } from "./apps/details.ts";
 import { type AppDetails, type AppList, appParts, listMessage } from "./apps/render.ts";
+import { removesAutomated } from "./apps/suspension.ts";
 import { readWindows } from "./apps/windows.ts";
 
 type Facts = AppDetails | { readonly lists: readonly AppList[] };
@@ -31,26 +32,29 @@ export const apps = defineRead({
       summary: "a cluster, a namespace or an app; all if left out",
     }),
   },
-  needs: ["clusters", "clock"],
-  async observe({ clusters, clock }, { target }): Promise<Facts | Refusal> {
+  needs: ["clusters", "clock", "pastChanges"],
+  async observe({ clusters, clock, pastChanges }, { target }, { person }): Promise<Facts | Refusal> {
     if (target.kind === "object") {
       const cluster = clusterOf(clusters, target.object.cluster);
       if (isRefusal(cluster)) return cluster;
       const app = await readLive(clusters, target.object);
       if (isRefusal(app)) return app;
-      const [source, children, windows] = await Promise.all([
-        readSourceText(cluster, app),
+      const [details, children, windows] = await Promise.all([
+        readDetails({ clusters, pastChanges, cluster, person }, app),
         readChildren(cluster, app),
         isArgo(app.object) ? readWindows(cluster, app, { now: clock.now(), how: "read" }) : null,
       ]);
-      return { app, source, children, windows };
+      return { ...details, children, windows };
     }
     const names = target.kind === "everything" ? clusters.all().map(({ name }) => name) : [target.cluster];
     const namespace = target.kind === "namespace" ? target.namespace : null;
     const lists = await Promise.all(
       names.flatMap((name) => clusters.get(name) ?? []).map((cluster) => appsIn(cluster, namespace)),
     );
-    return { lists: lists.flat() };
+    const suspended = new Set(
+      (await pastChanges.held()).filter(removesAutomated).map(({ object }) => fullName(object)),
+    );
+    return { lists: lists.flat().map((list) => withSuspended(list, suspended)) };
   },
   answer: (facts) =>
     "lists" in facts
@@ -63,6 +67,16 @@ async function appsIn(cluster: Cluster, namespace: string | null): Promise<reado
   if (isRefusal(kinds)) return [unread(kinds)];
   const installed = kinds.filter(({ resource, group }) => appResources.includes(`${resource}.${group}`));
   return Promise.all(installed.map((kind) => appsOf(cluster, kind, namespace)));
+}
+
+/** An app whose `automated` the bot has removed does not show that it is suspended. */
+function withSuspended(list: AppList, names: ReadonlySet<string>): AppList {
+  const { of, rows } = list;
+  if (of === null || names.size === 0) return list;
+  return {
+    ...list,
+    rows: rows.map((row) => (names.has(fullName({ ...of, ...row })) ? { ...row, state: "suspended" } : row)),
+  };
 }
 
 const unread = (refusal: Refusal): AppList => ({ of: null, rows: [], gaps: [refusal.message] });

@@ -8,10 +8,12 @@ import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
+import { appTitle } from "../../kubernetes/gitops/app.ts";
 import { type Claim, claimsOf, controllerOf, helmReleaseOf } from "../../kubernetes/gitops/claimed-owners.ts";
 import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
-import { provenOwner, readIfPossible, readSourceText } from "../../kubernetes/live/owners.ts";
-import { appParts } from "./apps/render.ts";
+import { provenOwner, readIfPossible } from "../../kubernetes/live/owners.ts";
+import { type Reading, readDetails } from "./apps/details.ts";
+import { type AppDetails, appParts } from "./apps/render.ts";
 
 /** Owner references can form a circle. */
 const maxControllers = 5;
@@ -22,10 +24,7 @@ const claimTitles = {
   helmRelease: "Flux HelmRelease",
 } as const;
 
-type Owner = { readonly title: string } & (
-  | { readonly app: Live; readonly source: string }
-  | { readonly doubt: string }
-);
+type Owner = { readonly title: string } & (AppDetails | { readonly doubt: string });
 
 export const owner = defineRead({
   name: "owner",
@@ -36,15 +35,16 @@ export const owner = defineRead({
   params: {
     target: target({ kinds: [], otherwise: ["rollouts.argoproj.io"], scope: "object", summary: "the object" }),
   },
-  needs: ["clusters", "checks"],
-  async observe({ clusters, checks }, args) {
+  needs: ["clusters", "checks", "pastChanges"],
+  async observe(ports, args, { person }) {
+    const { clusters } = ports;
     const cluster = clusterOf(clusters, args.target.cluster);
     if (isRefusal(cluster)) return cluster;
     const live = await readLive(clusters, args.target);
     if (isRefusal(live)) return live;
     const chain = await withControllers(cluster, live);
     const owners = chain.flatMap(({ object, ref }) =>
-      claimsOf(object, ref).map((claim) => lookUp({ cluster, checks }, claim, ref)),
+      claimsOf(object, ref).map((claim) => lookUp({ ...ports, cluster, person }, claim, ref)),
     );
     return { live, chain, owners: await Promise.all(owners) };
   },
@@ -89,12 +89,13 @@ async function withControllers(cluster: Cluster, live: Live, left = maxControlle
 }
 
 async function lookUp(
-  { cluster, checks }: Pick<Ports, "checks"> & { readonly cluster: Cluster },
+  { checks, ...reading }: Pick<Ports, "checks"> & Reading,
   claim: Claim,
   ref: Locator,
 ): Promise<Owner> {
-  const title = `${claimTitles[claim.kind]} ${claim.name}`;
-  const app = await provenOwner(cluster, claim, ref);
+  const app = await provenOwner(reading.cluster, claim, ref);
+  const claimed = claim.otherwise === undefined ? `${claimTitles[claim.kind]} ${claim.name}` : "Argo CD";
+  const title = app === null || isRefusal(app) ? claimed : appTitle(app.object);
   if (app === null || isRefusal(app))
     return {
       title: `${title} (not confirmed)`,
@@ -102,5 +103,5 @@ async function lookUp(
     };
   if (checks.denies("apps", [{ kind: "object", object: app.ref }]) !== null)
     return { title, doubt: "The policy does not let you see it." };
-  return { title, app, source: await readSourceText(cluster, app) };
+  return { title, ...(await readDetails(reading, app)) };
 }

@@ -7,19 +7,20 @@ import { formatDuration, hourMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { flagOf, withKeyword } from "../../core/verbs/params.ts";
 import { isSyncing } from "../../kubernetes/gitops/app.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
 import {
-  appAccessRules,
-  appParam,
   appPatch,
   asApply,
   deploysNote,
-  endNote,
   fieldPatch,
   formatApp,
+  outOfSyncLines,
   readApp,
   readLength,
-  suspendFor,
+  suspendAccessRules,
+  suspendableParam,
 } from "./apps/app-change.ts";
+import { readSuspendable, suspendFor, suspensionLines } from "./apps/suspension.ts";
 
 export const suspend = defineChange({
   name: "suspend",
@@ -29,17 +30,22 @@ export const suspend = defineChange({
   stops: false,
   schema: 1,
   // Ending the suspension reads the app, even if the requester has lost their own rights.
-  access: appAccessRules("get", "patch"),
+  access: suspendAccessRules,
   summary: "Stop an app's automatic sync for a time",
   examples: ["suspend website for 1h", "suspend argocd/application/website for 30m because of a hotfix"],
   params: {
-    target: appParam,
+    target: suspendableParam,
     for: withKeyword("for", flagOf({ usage: "DURATION", summary: "how long; 1h if left out" }, readLength)),
   },
-  needs: ["clusters"],
-  observe: ({ clusters }, args) => readApp(clusters, args.target),
-  decide: (app, args) => {
-    const end = suspendFor(app, args.for ?? hourMs);
+  needs: ["clusters", "pastChanges"],
+  async observe({ clusters, pastChanges }, { target }) {
+    const [app, cluster] = [await readApp(clusters, target), clusterOf(clusters, target.cluster)];
+    if (isRefusal(app)) return app;
+    if (isRefusal(cluster)) return cluster;
+    return { app, suspendable: await readSuspendable(cluster, app, await pastChanges.held()) };
+  },
+  decide: ({ app, suspendable }, args, { isAhead }) => {
+    const end = suspendFor(app, suspendable, { afterMs: args.for ?? hourMs, isAhead: isAhead === true });
     if (isRefusal(end)) return end;
     return draft({
       title: `Suspend ${formatApp(app)} for ${formatDuration(end.afterMs)}`,
@@ -50,7 +56,12 @@ export const suspend = defineChange({
         invocation: { verb: "unsuspend", args: { target: fullName(app.ref) } },
         says: "End the suspension early",
       },
-      notes: [deploysNote(app), endNote(end), ...(isSyncing(app.object) ? ["The sync that is running goes on."] : [])],
+      notes: [deploysNote(app)],
+      highlights: [
+        ...suspensionLines(app.object, end, suspendable),
+        ...outOfSyncLines(app),
+        ...(isSyncing(app.object) ? ["The sync that is running goes on."] : []),
+      ],
       alsoDecidedAs: asApply(app),
       end,
     });

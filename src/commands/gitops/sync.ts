@@ -5,7 +5,7 @@ import { appKinds } from "../../core/kube/gitops-app.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { flag, flagOf, withKeyword } from "../../core/verbs/params.ts";
+import { flag, flagOf, onOff, withKeyword } from "../../core/verbs/params.ts";
 import { appTitle, isArgo, isSuspended } from "../../kubernetes/gitops/app.ts";
 import { fluxSync } from "../../kubernetes/judges/gitops.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
@@ -22,6 +22,8 @@ import {
 } from "./apps/app-change.ts";
 import { checkSyncedSince, withBadRevision } from "./apps/argo-revisions.ts";
 import { argoDraft } from "./apps/argo-sync.ts";
+import { checkTerminable, terminationDraft } from "./apps/argo-terminate.ts";
+import { readSuspendable } from "./apps/suspension.ts";
 import { readWindows } from "./apps/windows.ts";
 
 export const sync = defineChange({
@@ -39,23 +41,30 @@ export const sync = defineChange({
   examples: ["sync website", "sync website --to 4f2a9c1 for 1h"],
   params: {
     target: appParam,
-    to: flag({ usage: "REVISION", summary: "Argo CD: a commit or a chart version" }),
+    to: flag({
+      usage: "REVISION",
+      summary: "Argo CD: a commit or a chart version; with several sources one for each, with commas",
+    }),
+    terminate: onOff("Argo CD: end the sync that is running instead"),
     for: withKeyword(
       "for",
       flagOf({ usage: "DURATION", summary: "Argo CD: also suspend the automatic sync for so long" }, readLength),
     ),
   },
   needs: ["clusters", "clock", "pastChanges"],
-  async observe({ clusters, clock, pastChanges }, { target }) {
+  async observe({ clusters, clock, pastChanges }, { target, to, for: length }) {
     const [app, cluster] = [await readApp(clusters, target), clusterOf(clusters, target.cluster)];
     if (isRefusal(app)) return app;
     if (isRefusal(cluster)) return cluster;
     // Use the current time, because the plan is made again right before the write.
     const when = { now: clock.now(), how: "readToWrite" } as const;
     const windows = isArgo(app.object) ? await readWindows(cluster, app, when) : null;
-    return { app: { ...app, past: await pastChanges.of(fullName(app.ref)) }, windows };
+    const maySuspend = windows !== null && (to ?? length) !== undefined;
+    const suspendable = maySuspend ? await readSuspendable(cluster, app, await pastChanges.held()) : null;
+    return { app: { ...app, suspendable, past: await pastChanges.of(fullName(app.ref)) }, windows };
   },
   decide: ({ app, windows }, args, commandContext) => {
+    if (args.terminate) return checkTerminable(app, args) ?? terminationDraft(app, commandContext);
     if (windows !== null)
       return (
         checkSyncedSince(app, args.to, commandContext) ??

@@ -3,20 +3,23 @@
 
 import { draft } from "../../changes/drafts/change.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import { refuse } from "../../core/refusal.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { appTitle, isSuspended, suspension } from "../../kubernetes/gitops/app.ts";
+import { isApplicationSet, setSuspension } from "../../kubernetes/gitops/argo-owners.ts";
 import {
-  appAccessRules,
-  appParam,
   appPatch,
   asApply,
   boundToSource,
   deploysNote,
   fieldPatch,
   formatApp,
+  outOfSyncLines,
   readApp,
+  suspendAccessRules,
+  suspendableParam,
 } from "./apps/app-change.ts";
+import { heldOn, removesAutomated } from "./apps/suspension.ts";
 
 export const unsuspend = defineChange({
   name: "unsuspend",
@@ -25,22 +28,34 @@ export const unsuspend = defineChange({
   usableBy: ["agents", "runbooks", "schedules"],
   stops: false,
   schema: 1,
-  access: appAccessRules("get", "patch"),
+  access: suspendAccessRules,
   summary: "Let a suspended app sync by itself again",
   examples: ["unsuspend website"],
-  params: { target: appParam },
-  needs: ["clusters"],
-  observe: ({ clusters }, args) => readApp(clusters, args.target),
-  decide: (app, _args, { isAhead }) => {
-    const name = fullName(app.ref);
-    if (!isSuspended(app.object) && isAhead !== true)
-      return refuse("already-so", `${appTitle(app.object)} is not suspended.`, `Its state: \`/ops apps ${name}\``);
+  params: { target: suspendableParam },
+  needs: ["clusters", "pastChanges"],
+  async observe({ clusters, pastChanges }, { target }) {
+    const app = await readApp(clusters, target);
+    return isRefusal(app) ? app : { app, held: heldOn(app, await pastChanges.held()) };
+  },
+  decide: ({ app, held }, _args, { isAhead }) => {
+    const [name, isSet] = [fullName(app.ref), isApplicationSet(app.object)];
+    // Only the bot's record tells what these had before.
+    const own = held !== undefined && (isSet || removesAutomated(held)) ? held : undefined;
+    if (own === undefined && !isSuspended(app.object) && isAhead !== true) {
+      const hint = isSet ? "The bot's suspensions: `/ops temp`" : `Its state: \`/ops apps ${name}\``;
+      return refuse("already-so", `${appTitle(app.object)} is not suspended.`, hint);
+    }
+    const { field } = own ?? (isSet ? setSuspension : suspension)(app.object);
+    const effect = isSet
+      ? "It resets the sync policy of its apps, which ends their suspensions."
+      : "It deploys what its source holds now, and may revert manual changes.";
     return draft({
       title: `End the suspension of ${formatApp(app)}`,
-      changes: [boundToSource(appPatch(app, fieldPatch(suspension(app.object).field, null)), app, "automatic sync")],
+      changes: [boundToSource(appPatch(app, fieldPatch(field, own?.before ?? null)), app, "automatic sync")],
       goals: [{ kind: "present", object: app.ref }],
       undo: { kind: "command", invocation: { verb: "suspend", args: { target: name } }, says: "Suspend it for 1h" },
-      notes: [deploysNote(app), "It deploys what its source holds now, and may revert manual changes."],
+      notes: [deploysNote(app)],
+      highlights: [effect, ...outOfSyncLines(app)],
       alsoDecidedAs: asApply(app),
     });
   },

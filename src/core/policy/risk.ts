@@ -60,6 +60,8 @@ export interface RiskFact {
   readonly object: string;
   /** The risk existed before this change. Absent: the change brings it, or nothing can be compared. */
   readonly isKnown?: boolean;
+  /** With `isKnown`: people see it as known, but rules about new risks still match it. */
+  readonly countsAsNew?: true;
   /**
    * Known about a custom resource from the catalogue of kinds. The catalogue grows, so such a fact can only make a
    * decision stricter.

@@ -349,8 +349,8 @@ export interface Progress {
   readonly says: string;
   /** A broken pod that is replaced only once it is deleted. */
   readonly broken?: ObjectRef;
-  /** If nothing else is seen for this long, the result is "not confirmed", with this message. */
-  readonly waitLimit?: { readonly ms: number; readonly says: string };
+  /** If nothing else is seen for this long, the result is "not confirmed", or with `fails` a failure, with this message. */
+  readonly waitLimit?: { readonly ms: number; readonly says: string; readonly fails?: true };
 }
 
 export type GoalOutcome =

@@ -1,6 +1,7 @@
 // The port that lists the bot's past changes to an object, limited to what anybody may be shown.
 import type { Invocation, Plan } from "../records/plan.ts";
 import type { RequestState } from "../records/request.ts";
+import type { TemporaryChange } from "../records/temporary-change.ts";
 
 export interface PastChange {
   readonly invocation: Invocation;
@@ -10,12 +11,16 @@ export interface PastChange {
   readonly credit: string;
 }
 
+/** A field that the bot has changed for a time, and will put back. */
+export type HeldField = Pick<TemporaryChange, "object" | "field" | "before" | "during">;
+
 export interface PastChanges {
   /** Requests that wrote all their changes, newest first. `object` is a full name. */
   of(object: string): Promise<readonly PastChange[]>;
   /** The `credit` of this request; empty where it is not known. */
   creditOf(request: string): Promise<string>;
+  held(): Promise<readonly HeldField[]>;
 }
 
 /** Where there is no store. */
-export const noPastChanges: PastChanges = { of: async () => [], creditOf: async () => "" };
+export const noPastChanges: PastChanges = { of: async () => [], creditOf: async () => "", held: async () => [] };

@@ -10,6 +10,11 @@ export interface StatusWatch {
   readonly progress: (step: Progress) => void;
 }
 
+const outcomeAt = ({ says, fails }: NonNullable<Progress["waitLimit"]>): GoalOutcome => ({
+  kind: fails === true ? "failed" : "aborted",
+  says,
+});
+
 export async function watchStatus(
   cluster: Pick<Cluster, "follow">,
   goal: Extract<Goal, { kind: "status" }>,
@@ -22,13 +27,13 @@ export async function watchStatus(
     timer = new AbortController();
     const { signal: movedOn } = timer;
     if (waitLimit !== undefined)
-      void clock.wait(waitLimit.ms, movedOn).then(() => movedOn.aborted || gaveUp.abort(waitLimit.says));
+      void clock.wait(waitLimit.ms, movedOn).then(() => movedOn.aborted || gaveUp.abort(outcomeAt(waitLimit)));
     progress(step);
   };
   try {
     const outcome = await cluster.follow(goal, AbortSignal.any([signal, gaveUp.signal]), report);
     const isGivenUp = outcome.kind === "aborted" && gaveUp.signal.aborted;
-    return isGivenUp ? { kind: "aborted", says: String(gaveUp.signal.reason) } : outcome;
+    return isGivenUp ? gaveUp.signal.reason : outcome;
   } finally {
     timer.abort();
   }

@@ -9,14 +9,15 @@ import { releaseIn } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { formatDuration } from "../../core/time/duration.ts";
+import { formatDuration, hourMs } from "../../core/time/duration.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { appTitle, isArgo } from "../../kubernetes/gitops/app.ts";
+import { appTitle, isArgo, syncsByItself } from "../../kubernetes/gitops/app.ts";
 import { claimsOf, controllerNotes } from "../../kubernetes/gitops/claimed-owners.ts";
 import { argoMayHoldBack, contestedFields, correctsWithinMs, type Edit } from "../../kubernetes/gitops/reverts.ts";
 import { mergedValues } from "../../kubernetes/helm-values.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { provenOwner, readIfPossible, readSourceText } from "../../kubernetes/live/owners.ts";
+import { asSuspend, firstToSuspend, suspendCommand } from "../../kubernetes/live/suspension.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 
 /** A change that lasts longer can still help, so it only gets a note. */
@@ -44,7 +45,7 @@ export async function askOwners(
   const ofHelm = releaseIn(changes)?.objects.filter(({ before }) => before !== null) ?? [];
   const answers = (
     await mapConcurrently([...claimed, ...ofHelm], atOnce, (change) =>
-      ownersOf(clusters, { ...change, isManifest: ofHelm.includes(change) }, commandContext.requestedAt),
+      ownersOf(clusters, { ...change, isManifest: ofHelm.includes(change) }, commandContext),
     )
   ).flat();
   return (
@@ -64,7 +65,7 @@ function notesOnController({ before, operation, object }: PreviewedChange): read
 async function ownersOf(
   clusters: Clusters,
   { object: ref, after, isManifest }: PreviewedChange & { readonly isManifest: boolean },
-  now: number,
+  { requestedAt: now, person }: CommandContext,
 ): Promise<readonly (string | Refusal)[]> {
   const cluster = clusters.get(ref.cluster);
   const live = await cluster?.read(ref);
@@ -78,7 +79,16 @@ async function ownersOf(
   const edit = { ref, live, after: after?.kind === "Scale" ? scaled : whole };
   const answers = claimsOf(live, ref).map(async (claim) => {
     const app = await provenOwner(cluster, claim, ref);
-    return app === null || isRefusal(app) ? [] : answerOf({ cluster, app, edit, now });
+    if (app === null || isRefusal(app)) return [];
+    // An app that deploys itself reverts nothing once it is suspended.
+    if (app.ref.uid === ref.uid && whole !== null && !syncsByItself(whole)) return [];
+    return answerOf({
+      cluster,
+      app,
+      edit,
+      now,
+      first: () => firstToSuspend(asSuspend(clusters, person, cluster), app),
+    });
   });
   return (await Promise.all(answers)).flat();
 }
@@ -88,6 +98,8 @@ interface Owned {
   readonly app: Live;
   readonly edit: Edit;
   readonly now: number;
+  /** The app, or the owner that must be suspended before it. */
+  readonly first: () => Promise<Live>;
 }
 
 async function answerOf(owned: Owned): Promise<readonly (string | Refusal)[]> {
@@ -100,14 +112,16 @@ async function answerOf(owned: Owned): Promise<readonly (string | Refusal)[]> {
   const when = withinMs ? `within ${formatDuration(withinMs)}` : null;
   if (withinMs === null || withinMs > refusedWithinMs || (await mayHoldBack(owned)))
     return [`${title} may revert this ${when ?? "at its next sync"}. To keep it, change ${source}.`];
-  const [name, command] = [fullName(edit.ref), `suspend ${fullName(app.ref)} for 1h`];
+  const first = await owned.first();
+  const [name, command] = [fullName(edit.ref), suspendCommand(first, hourMs)];
+  const above = first === app ? "" : ` ${appTitle(first.object)} must be suspended before the app can be.`;
   return [
     refuse(
       "owner-reverts",
-      `${title} would ${path === "" ? `create ${name} again` : `revert ${path} of ${name}`} ${when ?? "within seconds"}.`,
+      `${title} would ${path === "" ? `create ${name} again` : `revert ${path} of ${name}`} ${when ?? "within seconds"}.${above}`,
       `Change it in ${source}. Or type \`/ops ${command}\` and then repeat your command.`,
       [
-        { label: "Suspend the app for 1h", command },
+        { label: `Suspend ${first === app ? "the app" : "its owner"} for 1h`, command },
         { label: "Show the app and its revisions", command: `apps ${fullName(app.ref)}` },
       ],
     ),

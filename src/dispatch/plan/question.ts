@@ -128,7 +128,9 @@ function risksOf({ risks }: Pick<Plan, "risks">): Pick<Question, RisksAsked> {
   const told = new Set(risks.filter((risk) => risk.catalogued !== true).map((risk) => risk.kind));
   const all = [...new Set(risks.map((risk) => risk.kind))];
   const catalogued = all.filter((kind) => !told.has(kind));
-  const brought = all.filter((kind) => risks.some((risk) => risk.kind === kind && risk.isKnown !== true));
+  const brought = all.filter((kind) =>
+    risks.some((risk) => risk.kind === kind && (risk.isKnown !== true || risk.countsAsNew)),
+  );
   return {
     risks: all,
     ...(brought.length === all.length ? {} : { newRisks: brought }),

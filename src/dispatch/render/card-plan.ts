@@ -1,6 +1,6 @@
 // Renders a plan's changes and risks for its card, short enough for a phone. The form and `request` show it all.
 
-import { moreInDiff, operationLabelOf, valueText } from "../../changes/format.ts";
+import { moreInDiff, operationLabelOf, operationLine, valueText } from "../../changes/format.ts";
 import { groupedParts } from "../../changes/render/grouped-changes.ts";
 import { accessParts, highlightParts, linesParts, riskParts, undoText } from "../../changes/render/request.ts";
 import { changeView } from "../../changes/view.ts";
@@ -85,6 +85,8 @@ const bookkeeping = /annotations\["(?:kubernetes\.io\/change-cause|kubectl\.kube
 const isNote = ({ path }: FieldDifference): boolean => path.startsWith("metadata.");
 
 function differenceLine({ path, before, after }: FieldDifference, object: string): string {
+  const operation = path === "operation" ? operationLine({ before, after }) : null;
+  if (operation !== null) return operation;
   const name = shortPath(path, object);
   const [was, is] = [valueText(before), valueText(after)];
   if (!name.endsWith("image")) return `${name}: ${was} → ${is}`;

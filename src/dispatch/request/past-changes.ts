@@ -24,6 +24,10 @@ export function pastChangesPort(deps: Pick<Deps, "store">): PastChanges {
       const isShown = request !== null && (await deps.store.incidents.ofPrivate([request.id])).size === 0;
       return isShown ? creditOf(request) : "";
     },
+    held: async () =>
+      (await deps.store.temporaryChanges.all())
+        .filter(({ write, outcome }) => write !== "none" && outcome === null)
+        .map(({ object, field, before, during }) => ({ object, field, before, during })),
   };
 }
 

@@ -6,8 +6,11 @@ import { oneLine } from "../../core/text/one-line.ts";
 
 export const isArgo = (app: JsonObject): boolean => textAt(app, "kind") === "Application";
 
-export const appTitle = (app: JsonObject): string =>
-  `${isArgo(app) ? "Argo CD application" : `Flux ${textAt(app, "kind")}`} ${textAt(app, "metadata", "name")}`;
+export function appTitle(app: JsonObject): string {
+  const [kind, name] = [textAt(app, "kind"), textAt(app, "metadata", "name")];
+  if (kind === "ApplicationSet") return `${kind} ${name}`;
+  return `${isArgo(app) ? "Argo CD application" : `Flux ${kind}`} ${name}`;
+}
 
 /** The field that suspends the app, and its value while it does. */
 export function suspension(app: JsonObject): { readonly field: readonly string[]; readonly during: boolean } {
@@ -70,17 +73,19 @@ function argoState(app: JsonObject): State {
   if (sync !== "OutOfSync") return ["unknown", "Argo CD has not compared it with its source."];
   if (["Failed", "Error"].includes(textAt(status, "operationState", "phase")))
     return ["failing", `The last sync failed: ${said}`];
-  const differing = listAt(status, "resources")
+  const differing = formatOutOfSync(app, 3);
+  return ["out of sync", differing && `Differs from the source: ${differing}.`];
+}
+
+/** Names the objects of an Argo CD application that differ from its source. Empty if there is none. */
+export function formatOutOfSync(app: JsonObject, max: number): string {
+  const differing = listAt(app, "status", "resources")
     .filter((one) => textAt(one, "status") === "OutOfSync")
     .map(
       (one) =>
         `${textAt(one, "kind")} ${textAt(one, "name")}${at(one, "requiresPruning") === true ? " (removed there)" : ""}`,
     );
-  const more = differing.length > 3 ? ` and ${differing.length - 3} more` : "";
-  return [
-    "out of sync",
-    differing.length === 0 ? "" : `Differs from the source: ${differing.slice(0, 3).join(", ")}${more}.`,
-  ];
+  return `${differing.slice(0, max).join(", ")}${differing.length > max ? ` and ${differing.length - max} more` : ""}`;
 }
 
 function fluxState(app: JsonObject): State {

@@ -10,6 +10,36 @@ export interface Claim {
   /** null: Argo CD's own namespace, which the object does not name. */
   readonly namespace: string | null;
   readonly name: string;
+  /** Argo CD tracks by a label whose key is configurable. Then the name is a guess, and these are the next ones. */
+  readonly otherwise?: readonly Claim[];
+}
+
+/** Before 2.5 it was `argocd-application-controller`, and an object keeps that entry. */
+export const isAppliedByArgo = (object: JsonObject): boolean =>
+  listAt(object, "metadata", "managedFields").some(
+    (one) => /^argocd-(application-)?controller$/.test(textAt(one, "manager")) && at(one, "subresource") === undefined,
+  );
+
+function argoClaim(instance: string): Claim {
+  const [first = "", second] = instance.split("_");
+  return { kind: "argo", namespace: second === undefined ? null : first, name: second ?? first };
+}
+
+const isValid = ({ name, namespace }: Claim): boolean => isName(name) && (namespace === null || isName(namespace));
+
+/** Each guess that is tried costs up to two reads. */
+const maxGuesses = 8;
+
+/** Helm sets `app.kubernetes.io/instance` too, so a label counts only on an object that Argo CD has applied. */
+function guessedClaims(object: JsonObject): readonly Claim[] {
+  if (!isAppliedByArgo(object)) return [];
+  const rank = (key: string) =>
+    /argo/i.test(key) ? 0 : /instance/i.test(key) ? 1 : /^(app\.kubernetes\.io|helm\.sh)\//.test(key) ? 3 : 2;
+  const values = Object.entries(labelsOf(object))
+    .toSorted(([a], [b]) => rank(a) - rank(b))
+    .map(([, value]) => value);
+  const [first, ...otherwise] = [...new Set(values)].map(argoClaim).filter(isValid).slice(0, maxGuesses);
+  return first === undefined ? [] : [{ ...first, otherwise }];
 }
 
 export function claimsOf(object: JsonObject, { kind, namespace, name }: Locator): readonly Claim[] {
@@ -20,14 +50,13 @@ export function claimsOf(object: JsonObject, { kind, namespace, name }: Locator)
   const isOwn =
     tracking.startsWith(`${app}:${kind.group}/${kind.kind}:${namespace === null ? "" : `${namespace}/`}`) &&
     tracking.endsWith(`/${name}`);
-  const [first = "", second] = (isOwn ? app : (labels["argocd.argoproj.io/instance"] ?? "")).split("_");
+  const named = isOwn ? app : labels["argocd.argoproj.io/instance"];
   const flux = (["kustomization", "helmRelease"] as const).map((one) => ({
     kind: one,
     namespace: labels[`${appKinds[one].group}/namespace`] ?? namespace,
     name: labels[`${appKinds[one].group}/name`] ?? "",
   }));
-  const argo: Claim = { kind: "argo", namespace: second === undefined ? null : first, name: second ?? first };
-  return [argo, ...flux].filter((one) => isName(one.name) && (one.namespace === null || isName(one.namespace)));
+  return (named === undefined ? [...flux, ...guessedClaims(object)] : [argoClaim(named), ...flux]).filter(isValid);
 }
 
 /** These names become parts of paths and commands. */

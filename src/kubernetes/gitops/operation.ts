@@ -4,18 +4,50 @@ import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } f
 import { appKinds } from "../../core/kube/gitops-app.ts";
 import { type Call, requestAnnotation } from "../../core/kube/kube.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
+import { visible } from "../../core/text/visible.ts";
+import { shortRevision } from "./app.ts";
+import { revisionOf } from "./argo-history.ts";
 
 /**
  * The controller merges a new operation into the state of the last one, and resumes from the result: with that one's `prune` and
  * `resources`. So the state is cleared in the same write, as `SetAppOperation` does (util/argo/argo.go). Like the version guard,
  * this is added when the call is sent: it is no part of the digest, and it also holds for plans that are stored without it.
  */
-export function withoutLastOperation({ object: { kind }, call }: Pick<ObjectChange, "object" | "call">): Call {
+export function withoutLastOperation(change: Pick<ObjectChange, "object" | "call" | "before">): Call {
+  const { call, before } = change;
+  const { kind } = change.object;
   const isApplication = kind.group === appKinds.argo.group && kind.resource === appKinds.argo.resource;
   if (!isApplication || call.contentType !== "application/merge-patch+json") return call;
   if (!isJsonObject(at(call.body, "operation"))) return call;
-  return { ...call, body: { ...mapAt(call.body), status: { operationState: null } } };
+  const operation = withSources(mapAt(call.body, "operation"), listAt(before, "spec", "sources"));
+  return { ...call, body: { ...mapAt(call.body), operation, status: { operationState: null } } };
 }
+
+/**
+ * Unless the operation repeats the sources, Argo CD 2.14 takes `$values` from the head of the branch, whatever `revisions` says
+ * (`GetRefSources` in util/argo/argo.go). They stay out of the plan, since they may hold Helm values.
+ */
+function withSources(operation: JsonObject, sources: readonly Json[]): JsonObject {
+  const sync = mapAt(operation, "sync");
+  const isNeeded = sync.revisions !== undefined && sources.some((one) => textAt(one, "ref") !== "");
+  return isNeeded ? { ...operation, sync: { sources, ...sync } } : operation;
+}
+
+/** In words, if it does no more than the syncs that the bot starts. */
+export function formatOperation(operation: Json | undefined): string | null {
+  const { sync, info: _info, initiatedBy: _by, retry, ...unknown } = mapAt(operation);
+  const { revision: _one, revisions: _several, syncOptions, ...more } = mapAt(sync);
+  if (revisionOf(sync) === "" || Object.keys({ ...unknown, ...more }).length > 0) return null;
+  const extras = [...listAt(syncOptions).map((one) => textAt(one)), ...(retry === undefined ? [] : ["retries"])];
+  return visible(
+    `sync to ${shortRevision(revisionOf(sync))}${extras.length === 0 ? "" : ` with ${extras.join(", ")}`}`,
+  );
+}
+
+export const isRunning = (app: JsonObject): boolean =>
+  ["Running", "Terminating"].includes(textAt(app, "status", "operationState", "phase"));
+
+export const terminating = { status: { operationState: { phase: "Terminating" } } };
 
 export const carriesToken = (operation: Json | undefined, token: string): boolean =>
   listAt(operation, "info").some((one) => textAt(one, "name") === requestAnnotation && textAt(one, "value") === token);
@@ -30,11 +62,13 @@ export type StopStep =
   | { readonly kind: "terminating" }
   | { readonly kind: "withdraw" | "terminate"; readonly patch: JsonObject };
 
-/** The next step towards stopping the sync with this token. Another's operation is never touched. */
-export function nextStopStep(app: JsonObject, token: string, now: number): StopStep {
+/** The next step towards stopping the sync with this token; another's operation is never touched. null: whoever started it. */
+export function nextStopStep(app: JsonObject, token: string | null, now: number): StopStep {
+  const isMeant = (operation: Json | undefined) =>
+    token === null ? operation !== undefined : carriesToken(operation, token);
   const state = mapAt(app, "status", "operationState");
-  const phase = carriesToken(state.operation, token) ? textAt(state, "phase") : "";
-  const isWaiting = carriesToken(app.operation, token);
+  const phase = isMeant(state.operation) ? textAt(state, "phase") : "";
+  const isWaiting = isMeant(app.operation);
   if (phase !== "Running" && phase !== "Terminating")
     return isWaiting ? { kind: "withdraw", patch: { operation: null } } : { kind: "over", phase };
   // The controller ends no operation while a window blocks it, and none that was withdrawn just as it began.
@@ -42,11 +76,13 @@ export function nextStopStep(app: JsonObject, token: string, now: number): StopS
     isWaiting && isBlockedByWindow(state) && listAt(state, "syncResult", "resources").length === 0;
   if (hasNothingToCleanUp || app.operation === undefined) {
     const finishedAt = `${new Date(now).toISOString().slice(0, 19)}Z`;
-    const operationState = { phase: "Failed", message: "Operation withdrawn: its request has ended", finishedAt };
+    const operationState = {
+      phase: "Failed",
+      message: `Operation ${token === null ? "terminated" : "withdrawn: its request has ended"}`,
+      finishedAt,
+    };
     return { kind: "withdraw", patch: { operation: null, status: { operationState } } };
   }
   // As `argocd app terminate-op`: the controller deletes the hooks that run, and ends the operation.
-  return phase === "Running"
-    ? { kind: "terminate", patch: { status: { operationState: { phase: "Terminating" } } } }
-    : { kind: "terminating" };
+  return phase === "Running" ? { kind: "terminate", patch: terminating } : { kind: "terminating" };
 }

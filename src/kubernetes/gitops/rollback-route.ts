@@ -4,6 +4,7 @@ import { canonicalJson } from "../../core/json/digest.ts";
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, type Locator } from "../../core/kube/kube.ts";
 import { appTitle, healsItself, isArgo, syncsByItself } from "./app.ts";
+import { revisionOf, sourcesOf } from "./argo-history.ts";
 import { helmReleaseOf, templateWrittenAt } from "./claimed-owners.ts";
 import { argoManager } from "./reverts.ts";
 
@@ -11,6 +12,8 @@ export interface RollbackRoute {
   /** null: the workload itself is rolled back. */
   readonly command: string | null;
   readonly because: string;
+  /** The owner would revert a rollback of the workload itself. */
+  readonly isOnlyWay?: boolean;
 }
 
 const directRollback = (because: string): RollbackRoute => ({ command: null, because });
@@ -41,20 +44,30 @@ export function appRollbackRoute(workload: JsonObject, app: JsonObject, appRef: 
   if (!isArgo(app)) return directRollback(`${title} can only go back by a change in its source.`);
   if (syncsByItself(app) && !healsItself(app))
     return directRollback(`${title} leaves that in place until the next commit.`);
-  const [last, earlier] = listAt(app, "status", "history").toReversed();
   const writtenAt = templateWrittenAt(workload, argoManager);
-  if (writtenAt === null || writtenAt < textAt(last, "deployStartedAt") || writtenAt > textAt(last, "deployedAt"))
+  const history = listAt(app, "status", "history");
+  const last = unfinishedSync(app, writtenAt) ?? history.at(-1);
+  const [from, to] = [textAt(last, "deployStartedAt"), textAt(last, "deployedAt")];
+  if (writtenAt === null || writtenAt < from || writtenAt > to)
     return directRollback(`Its last change did not come from the last sync of ${title}.`);
-  const revision = textAt(earlier, "revision");
-  const settings = (entry: Json | undefined) => canonicalJson({ ...mapAt(entry, "source"), targetRevision: "" });
-  if (
-    !/^\w[\w.+:-]*$/.test(revision) ||
-    revision === textAt(last, "revision") ||
-    settings(earlier) !== settings(app.spec)
-  )
+  const earlier = history.at(last === history.at(-1) ? -2 : -1);
+  const revision = revisionOf(earlier);
+  const settings = (holder: Json | undefined) =>
+    canonicalJson(sourcesOf(holder).map((source) => ({ ...source, targetRevision: "" })));
+  if (!/^\w[\w.+:,-]*$/.test(revision) || revision === revisionOf(last) || settings(earlier) !== settings(app.spec))
     return directRollback(`${title} has no previous revision with the same settings.`);
   return {
     command: `sync ${fullName(appRef)} --to ${revision}${syncsByItself(app) ? " for 1h" : ""}`,
     because: `${title} owns ${textAt(workload, "metadata", "name")}.`,
+    isOnlyWay: healsItself(app),
   };
+}
+
+/** A sync that is stuck, has failed or was terminated leaves no history. This is its entry, if it wrote the workload. */
+function unfinishedSync(app: JsonObject, writtenAt: string | null): JsonObject | null {
+  const state = mapAt(app, "status", "operationState");
+  const startedAt = textAt(state, "startedAt");
+  if (writtenAt === null || startedAt === "" || state.phase === "Succeeded" || writtenAt < startedAt) return null;
+  const revision = revisionOf(state.syncResult) || revisionOf(mapAt(state, "operation", "sync"));
+  return { revision, deployStartedAt: startedAt, deployedAt: writtenAt };
 }

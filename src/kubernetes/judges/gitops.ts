@@ -1,6 +1,6 @@
 // Checks whether Argo CD or Flux has finished the sync that carries the plan's token.
 
-import { listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { appRow, safeLine } from "../gitops/app.ts";
 import { isBlockedByWindow } from "../gitops/operation.ts";
@@ -17,6 +17,9 @@ const status = (kind: JobStatus["kind"], says: string): JobStatus => ({
 /** The controller takes the first pass of any sync for an automatic one. So it also reports a block where manual syncs are allowed. */
 export const blockedWithinMs = 2 * minuteMs;
 
+/** Right after a sync the health may still be that of the release before, and an autoscaler is degraded until it has metrics. */
+export const degradedWithinMs = 30_000;
+
 export const argoSync: Judge = {
   name: "argo-cd-sync",
   read(app, { token }) {
@@ -31,11 +34,22 @@ export const argoSync: Judge = {
     // Until Argo CD compares again, the health is that of the revision before.
     const isFresh = Date.parse(textAt(app, "status", "reconciledAt")) >= Date.parse(textAt(state, "finishedAt"));
     const health = (isFresh && textAt(app, "status", "health", "status")) || "not known yet";
+    if (health === "Degraded") {
+      const says = `Argo CD has synced it, but its health is Degraded.${formatDegraded(app)}`;
+      return { ...status("running", says), waitLimit: { ms: degradedWithinMs, says, fails: true } };
+    }
     return health === "Healthy"
       ? status("succeeded", "Argo CD has synced it, and it is healthy.")
       : status("running", `Argo CD has synced it. Its health is ${health}.`);
   },
 };
+
+/** Argo CD 3 keeps the health of each object out of the status by default. */
+function formatDegraded(app: JsonObject): string {
+  const one = listAt(app, "status", "resources").find((one) => textAt(one, "health", "status") === "Degraded");
+  if (one === undefined) return "";
+  return ` ${safeLine(`${textAt(one, "kind")} ${textAt(one, "name")}: ${textAt(one, "health", "message")}`)}`;
+}
 
 export const fluxSync: Judge = {
   name: "flux-sync",

@@ -1,6 +1,7 @@
 // Lists the status readers (judges) that can verify a goal of kind `status`.
 
 import { argoRollout } from "./argo-rollout.ts";
+import { argoTermination } from "./argo-termination.ts";
 import { argoSync, fluxSync } from "./gitops.ts";
 import { helmReleaseJudge } from "./helm-release.ts";
 import type { Judge } from "./judge.ts";
@@ -11,6 +12,7 @@ import { sparkJudge } from "./spark.ts";
 export const judges: readonly Judge[] = [
   argoRollout,
   argoSync,
+  argoTermination,
   fluxSync,
   renewed,
   refreshed,

@@ -42,6 +42,16 @@ function liveOf({ info }: Cluster, kind: Kind, object: KubeObject): Live {
 
 /** null: no app of that name in this cluster lists the object. */
 export async function provenOwner(cluster: Cluster, claim: Claim, owned: Locator): Promise<Live | null | Refusal> {
+  let refusal: Refusal | null = null;
+  for (const one of [claim, ...(claim.otherwise ?? [])]) {
+    const found = await appListing(cluster, one, owned);
+    if (isRefusal(found)) refusal ??= found;
+    else if (found !== null) return found;
+  }
+  return refusal;
+}
+
+async function appListing(cluster: Cluster, claim: Claim, owned: Locator): Promise<Live | null | Refusal> {
   const kinds = await cluster.kinds();
   if (isRefusal(kinds)) return kinds;
   const { group, resource } = appKinds[claim.kind];

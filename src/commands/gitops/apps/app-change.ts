@@ -1,19 +1,19 @@
 // Shared code of the verbs that change a GitOps app: the parameter, RBAC rules, patch and suspension.
 
 import { mergePatch, patchOf } from "../../../changes/drafts/change.ts";
-import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { type Json, type JsonObject, mapAt } from "../../../core/json/json.ts";
 import { appKinds, appResources } from "../../../core/kube/gitops-app.ts";
-import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
+import type { ObjectRef } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { ObjectChange } from "../../../core/records/object-change.ts";
 import type { Invocation } from "../../../core/records/plan.ts";
-import type { PlannedEnd } from "../../../core/records/temporary-change.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { dayMs, formatDuration } from "../../../core/time/duration.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
+import { dayMs } from "../../../core/time/duration.ts";
 import type { AccessRule } from "../../../core/verbs/action.ts";
 import { readDuration, target } from "../../../core/verbs/params.ts";
-import { appTitle, isArgo, isSuspended, suspension, syncsByItself } from "../../../kubernetes/gitops/app.ts";
-import { controllerOf } from "../../../kubernetes/gitops/claimed-owners.ts";
+import { appTitle, formatOutOfSync, isArgo } from "../../../kubernetes/gitops/app.ts";
+import { isApplicationSet } from "../../../kubernetes/gitops/argo-owners.ts";
 import {
   type Children,
   deployedBy,
@@ -22,7 +22,7 @@ import {
   formatChildren,
 } from "../../../kubernetes/gitops/deployed.ts";
 import { clusterOf, type Live, readLive } from "../../../kubernetes/live/live.ts";
-import { readIfPossible, readSourceText } from "../../../kubernetes/live/owners.ts";
+import { readSourceText } from "../../../kubernetes/live/owners.ts";
 import { readChildren } from "./children.ts";
 
 export const appParam = target({
@@ -30,6 +30,20 @@ export const appParam = target({
   scope: "object",
   summary: "the Application, Kustomization or HelmRelease",
 });
+
+const sets = { group: appKinds.argo.group, resource: "applicationsets" };
+
+export const suspendableParam = target({
+  kinds: appResources,
+  otherwise: [`${sets.resource}.${sets.group}`],
+  scope: "object",
+  summary: "the Application, ApplicationSet, Kustomization or HelmRelease",
+});
+
+export const suspendAccessRules: readonly AccessRule[] = [...Object.values(appKinds), sets].map((kind) => ({
+  ...kind,
+  verbs: ["get", "patch"],
+}));
 
 export const appAccessRules = (...verbs: readonly string[]): readonly AccessRule[] =>
   Object.values(appKinds).map((kind) => ({ ...kind, verbs }));
@@ -43,8 +57,6 @@ export function readLength(text: string): number | Refusal {
 }
 
 export interface App extends Live {
-  /** The ApplicationSet that generates it, if the person can read that. */
-  readonly generator: Live | null;
   readonly children: Children;
   /** The source of a Flux app, whose repository and branch are in another object. Null for Argo CD. */
   readonly source: string | null;
@@ -55,14 +67,11 @@ export async function readApp(clusters: Clusters, ref: ObjectRef): Promise<App |
   if (isRefusal(live)) return live;
   const cluster = clusterOf(clusters, ref.cluster);
   if (isRefusal(cluster)) return cluster;
-  const [parent, kind] = [controllerOf(live.object), "ApplicationSet"];
-  const set = { group: ref.kind.group, kind, namespace: ref.namespace, name: textAt(parent, "name") };
-  const [generator, children, source] = await Promise.all([
-    textAt(parent, "kind") === kind ? readIfPossible(cluster, set) : null,
+  const [children, source] = await Promise.all([
     readChildren(cluster, live),
-    isArgo(live.object) ? null : readSourceText(cluster, live),
+    isArgo(live.object) || isApplicationSet(live.object) ? null : readSourceText(cluster, live),
   ]);
-  return { ...live, generator, children, source };
+  return { ...live, children, source };
 }
 
 export function appPatch(app: App, body: JsonObject, deploys = deployedBy(app.object)): ObjectChange {
@@ -103,35 +112,8 @@ export const formatApp = ({ object, ref }: Live): string => `${appTitle(object)}
 export const deploysNote = ({ object, children }: App): string =>
   `It deploys to ${formatAppDestination(object)}. ${formatChildren(children)}`.trim();
 
-export const endNote = ({ afterMs }: PlannedEnd): string =>
-  `After ${formatDuration(afterMs)} it syncs by itself again, also during a halt or a freeze. Update the source before then to keep your change.`;
-
-export function suspendFor(
-  { object, ref, generator }: Live & Pick<App, "generator">,
-  afterMs: number,
-): PlannedEnd | Refusal {
-  if (isSuspended(object))
-    return refuse(
-      "already-so",
-      `${appTitle(object)} is already suspended.`,
-      "If the bot did that, `/ops temp` shows until when.",
-    );
-  if (!syncsByItself(object))
-    return refuse(
-      "already-so",
-      `${appTitle(object)} has no automatic sync to suspend.`,
-      `Its state: \`/ops apps ${fullName(ref)}\``,
-    );
-  if (generator !== null && overwrites(generator.object))
-    return refuse(
-      "owner-reverts",
-      `ApplicationSet ${generator.ref.name} generates ${ref.name} and would end the suspension within seconds.`,
-      `Add /spec/syncPolicy to its ignoreApplicationDifferences. See it: \`/ops describe ${fullName(generator.ref)}\``,
-    );
-  const how = suspension(object);
-  return { ...how, afterMs, before: at(object, ...how.field) ?? null };
+/** Empty for Flux, which does not say what differs. */
+export function outOfSyncLines({ object }: Live): readonly string[] {
+  const differing = isArgo(object) ? formatOutOfSync(object, 8) : "";
+  return differing === "" ? [] : [`Out of sync now: ${oneLine(differing, 600)}.`];
 }
-
-const overwrites = (set: JsonObject): boolean =>
-  listAt(set, "spec", "ignoreApplicationDifferences").length === 0 &&
-  !["create-only", "create-delete"].includes(textAt(set, "spec", "syncPolicy", "applicationsSync"));

@@ -1,15 +1,15 @@
 // Checks the target revision of a sync against the history of the Argo CD application.
 
 import { badRevisionRisks } from "../../../changes/drafts/bad-revision.ts";
-import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
+import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { PastChange } from "../../../core/ports/past-changes.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { appTitle, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
+import { comparedRevision, isMeant, revisionOf, syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
 import type { App } from "./app-change.ts";
-import { syncedRevisions } from "./argo-sync.ts";
 
 /** Refuses a request that waited if somebody synced the app to its revision in the meantime. */
 export function checkSyncedSince(
@@ -20,7 +20,7 @@ export function checkSyncedSince(
   const last = listAt(object, "status", "history").at(-1);
   // Argo CD keeps whole seconds.
   const isNewer = Date.parse(textAt(last, "deployedAt")) + 1_000 > commandContext.requestedAt;
-  const [revision, isSettled] = [textAt(last, "revision"), object.operation === undefined];
+  const [revision, isSettled] = [revisionOf(last), object.operation === undefined];
   if (commandContext.approved === undefined || to === undefined || !isNewer || !isSettled || !isMeant(revision, to))
     return null;
   // An app with automatic sync would leave that revision again, unless this request suspends it.
@@ -35,15 +35,11 @@ export function withBadRevision(
   to: string | undefined,
 ): Draft | Refusal {
   if (isRefusal(draft)) return draft;
-  const wanted = to ?? textAt(object, "status", "sync", "revision");
+  const wanted = to ?? comparedRevision(object);
   const problem =
     rolledBack(object, wanted, past ?? []) ?? (to !== undefined && hasFailed(object, to) ? "failed to sync" : null);
   return { ...draft, risks: [...badRevisionRisks(fullName(ref), shortRevision(wanted), problem), ...draft.risks] };
 }
-
-/** A commit may be typed short, and a chart version may not. */
-const isMeant = (revision: string, typed: string): boolean =>
-  revision === typed || (/^[0-9a-f]{7,}$/.test(typed) && revision.startsWith(typed));
 
 /** A revision was rolled back if the sync after its last one went to a revision deployed before its first one. */
 function rolledBack(app: JsonObject, wanted: string, past: readonly PastChange[]): string | null {
@@ -59,6 +55,6 @@ function rolledBack(app: JsonObject, wanted: string, past: readonly PastChange[]
 }
 
 function hasFailed(app: JsonObject, to: string): boolean {
-  const last = (...path: string[]) => textAt(app, "status", "operationState", ...path);
-  return ["Failed", "Error"].includes(last("phase")) && isMeant(last("syncResult", "revision"), to);
+  const last = mapAt(app, "status", "operationState");
+  return ["Failed", "Error"].includes(textAt(last, "phase")) && isMeant(revisionOf(last.syncResult), to);
 }

@@ -6,9 +6,16 @@ import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.
 import { exactName, fullName, requestAnnotation } from "../../../core/kube/kube.ts";
 import type { Draft, Invocation, Undo } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { formatDuration } from "../../../core/time/duration.ts";
+import { formatDuration, hourMs } from "../../../core/time/duration.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
-import { appTitle, isSyncing, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
+import { appTitle, isSyncing, safeLine, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
+import {
+  comparedRevision,
+  hasSeveralSources,
+  isMeant,
+  sourcesOf,
+  syncedRevisions,
+} from "../../../kubernetes/gitops/argo-history.ts";
 import { deployedBy, formatAppDestination } from "../../../kubernetes/gitops/deployed.ts";
 import { argoSync } from "../../../kubernetes/judges/gitops.ts";
 import {
@@ -17,11 +24,11 @@ import {
   asApply,
   boundToSource,
   deploysNote,
-  endNote,
   fieldPatch,
   formatApp,
-  suspendFor,
+  outOfSyncLines,
 } from "./app-change.ts";
+import { type Suspendable, suspendFor, suspensionLines } from "./suspension.ts";
 import { formatWindows, type Windows } from "./windows.ts";
 
 interface Wanted {
@@ -29,23 +36,17 @@ interface Wanted {
   readonly for: number | undefined;
 }
 
-/** Oldest first. */
-export const syncedRevisions = (app: JsonObject): readonly string[] =>
-  listAt(app, "status", "history")
-    .map((one) => textAt(one, "revision"))
-    .filter((one) => one !== "");
-
 export function argoDraft(
-  app: App & { readonly windows: Windows },
+  app: App & { readonly windows: Windows; readonly suspendable: Suspendable | null },
   wanted: Wanted,
   commandContext: CommandContext,
 ): Draft | Refusal {
-  const { object, ref } = app;
+  const { object, ref, suspendable } = app;
+  const isAhead = commandContext.isAhead === true;
   const name = fullName(ref);
   // The patch would replace a waiting operation.
-  if (isSyncing(object) && commandContext.isAhead !== true)
-    return refuse("already-so", `${appTitle(object)} is already syncing.`, `Follow it: \`/ops apps ${name}\``);
-  if (app.windows.allows === "none" && commandContext.isAhead !== true)
+  if (isSyncing(object) && !isAhead) return alreadySyncing(app);
+  if (app.windows.allows === "none" && !isAhead)
     return refuse(
       "sync-window",
       `${appTitle(object)} can't sync. ${formatWindows(app.windows)}`,
@@ -53,12 +54,13 @@ export function argoDraft(
     );
   const revisions = wanted.to === undefined ? comparedRevisions(app) : chosenRevision(app, wanted.to);
   if (isRefusal(revisions)) return revisions;
-  const [revision = ""] = revisions;
-  const isOther = wanted.to !== undefined && revision !== textAt(object, "status", "sync", "revision");
-  if (isOther && syncsByItself(object) && wanted.for === undefined && commandContext.isAhead !== true)
-    return wouldSyncForward(app, revision);
-  const end = wanted.for === undefined ? null : suspendFor(app, wanted.for);
+  const revision = revisions.join();
+  const isOther = wanted.to !== undefined && revision !== comparedRevision(object);
+  const mustSuspend = isOther && syncsByItself(object) && !isAhead;
+  const suspends = suspendable !== null && (wanted.for !== undefined || mustSuspend);
+  const end = suspends ? suspendFor(app, suspendable, { afterMs: wanted.for ?? hourMs, isAhead }) : null;
   if (isRefusal(end)) return end;
+  if (mustSuspend && wanted.for === undefined) return wouldSyncForward(app, revision);
   const token = commandContext.requestId ?? new Date(commandContext.requestedAt).toISOString();
   const body = {
     operation: operationOf(object, revisions, { token, userId: commandContext.person.account.userId }),
@@ -82,17 +84,39 @@ export function argoDraft(
       },
     ],
     undo: undoOf(app, revision),
-    notes: [
-      deploysNote(app),
+    notes: [deploysNote(app), "If this request ends before the sync does, the bot terminates the sync."],
+    highlights: [
+      ...stateLines(app, isOther),
       "All of its objects are synced, and its hooks run. Nothing is pruned.",
-      "If this request ends before the sync does, the bot terminates the sync.",
-      ...(end === null ? [] : [endNote(end)]),
+      ...(end === null || suspendable === null ? [] : suspensionLines(object, end, suspendable)),
+      ...(app.windows.allows === "all" ? [] : [`Sync windows: ${formatWindows(app.windows)}`]),
     ],
-    ...(app.windows.allows === "all" ? {} : { highlights: [`Sync windows: ${formatWindows(app.windows)}`] }),
     alsoDecidedAs: [asApply(app), ...alsoAs],
     risks: isOther ? [{ kind: "gitops-owns", level: "high", says, object: name }] : [],
     ...(end && { end }),
   });
+}
+
+function alreadySyncing({ object, ref }: App): Refusal {
+  const [name, state] = [fullName(ref), mapAt(object, "status", "operationState")];
+  const follow = `Follow it: \`/ops apps ${name}\``;
+  if (state.phase === "Terminating") return refuse("already-so", `${appTitle(object)} is still ending a sync.`, follow);
+  const command = `sync ${name} --terminate`;
+  const said = state.phase === "Running" ? safeLine(textAt(state, "message")) : "";
+  return refuse(
+    "already-so",
+    `${appTitle(object)} is already syncing${said && `: ${said.replace(/\.$/, "")}`}.`,
+    `If that sync is stuck, type \`/ops ${command}\` and then repeat your command. ${follow}`,
+    [{ label: "Terminate that sync", command }],
+  );
+}
+
+/** Argo CD compares only with the revision that the source names, so nothing is known of what another one changes. */
+function stateLines(app: App, isOther: boolean): readonly string[] {
+  const [last, differing] = [syncedRevisions(app.object).at(-1), outOfSyncLines(app)];
+  const synced = last === undefined ? [] : [`Its last full sync was to ${safeLine(shortRevision(last))}.`];
+  const isInSync = !isOther && textAt(app.object, "status", "sync", "status") === "Synced";
+  return [...synced, ...(isInSync ? ["No object is out of sync."] : differing)];
 }
 
 /** A rule can name a workload by the argument of its rollback. */
@@ -106,8 +130,6 @@ function asRollbacks(app: App): readonly Invocation[] {
     args: { target },
   }));
 }
-
-const hasSeveralSources = (app: JsonObject): boolean => listAt(app, "spec", "sources").length > 0;
 
 function operationOf(app: JsonObject, revisions: readonly string[], by: { token: string; userId: string }): JsonObject {
   const { syncOptions, retry } = mapAt(app, "spec", "syncPolicy");
@@ -140,24 +162,25 @@ function comparedRevisions({ object, ref }: App): readonly string[] | Refusal {
 
 /** Accepts only a commit or an exact chart version, because a branch or a tag could move after the approval. */
 function chosenRevision({ object, ref }: App, typed: string): readonly string[] | Refusal {
-  const name = fullName(ref);
-  if (hasSeveralSources(object))
-    return refuse(
-      "bad-argument",
-      `${appTitle(object)} has several sources, so one revision is not enough.`,
-      `Change them there, then type \`/ops sync ${name}\``,
-    );
-  const isChart = textAt(object, "spec", "source", "chart") !== "";
-  if ((isChart ? /^v?\d+\.\d+\.\d+[\w.+-]*$/ : /^(?:[0-9a-f]{40}|(?:sha256:)?[0-9a-f]{64})$/).test(typed))
-    return [typed];
-  const known = new Set([...syncedRevisions(object), textAt(object, "status", "sync", "revision")]);
-  const meant = [...known].filter((one) => /^[0-9a-f]{7,}$/.test(typed) && one.startsWith(typed));
-  if (meant.length === 1) return meant;
-  return refuse(
-    "bad-argument",
-    `“${typed}” is not ${isChart ? "an exact chart version" : `a full commit hash or a commit in the history of ${ref.name}`}.`,
-    `See its revisions: \`/ops apps ${name}\``,
-  );
+  const [sources, parts] = [sourcesOf(object.spec), typed.split(",")];
+  const hint = `See its revisions: \`/ops apps ${fullName(ref)}\``;
+  if (parts.length !== sources.length) {
+    const needs =
+      sources.length === 1
+        ? "one revision"
+        : `${sources.length} revisions, one for each source, with commas between them`;
+    return refuse("bad-argument", `${appTitle(object)} takes ${needs}. “${typed}” is not that.`, hint);
+  }
+  const known = [...syncedRevisions(object), comparedRevision(object)].map((one) => one.split(","));
+  const chosen = parts.map((part, index) => {
+    const isChart = textAt(sources[index], "chart") !== "";
+    if ((isChart ? /^v?\d+\.\d+\.\d+[\w.+-]*$/ : /^(?:[0-9a-f]{40}|(?:sha256:)?[0-9a-f]{64})$/).test(part)) return part;
+    const [only, other] = new Set(known.map((one) => one[index] ?? "").filter((one) => isMeant(one, part)));
+    if (only !== undefined && other === undefined && /^[0-9a-f]{7,}$/.test(part)) return only;
+    const wanted = isChart ? "an exact chart version" : `a full commit hash or a commit in the history of ${ref.name}`;
+    return refuse("bad-argument", `“${part}” is not ${wanted}.`, hint);
+  });
+  return chosen.find(isRefusal) ?? chosen.filter((one) => typeof one === "string");
 }
 
 function wouldSyncForward({ object, ref }: App, revision: string): Refusal {

@@ -12,18 +12,20 @@ import {
   type Piece,
   time,
 } from "../../../core/messages/message.ts";
+import { hourMs } from "../../../core/time/duration.ts";
 import {
   appRow,
   appTitle,
   healsItself,
   isArgo,
   isSuspended,
+  isSyncing,
   shortRevision,
-  syncsByItself,
 } from "../../../kubernetes/gitops/app.ts";
+import { syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
 import { type Children, formatAppDestination, formatChildren } from "../../../kubernetes/gitops/deployed.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { syncedRevisions } from "./argo-sync.ts";
+import { suspendCommand } from "../../../kubernetes/live/suspension.ts";
 import { formatWindows, type Windows } from "./windows.ts";
 
 export interface AppList {
@@ -75,11 +77,15 @@ function formatDriftHandling(app: JsonObject): string {
 export interface AppDetails {
   readonly app: Live;
   readonly source: string;
+  /** The app, or an owner that must be suspended before it. null: it does not sync by itself. */
+  readonly toSuspend: Live | null;
   readonly children?: Children;
   readonly windows?: Windows | null;
 }
 
-export function appParts({ app: { object, ref }, source, children, windows }: AppDetails): readonly Part[] {
+export function appParts(details: AppDetails): readonly Part[] {
+  const { source, children, windows } = details;
+  const { object } = details.app;
   const comparedAt = Date.parse(textAt(object, "status", "reconciledAt"));
   const facts = {
     Source: source,
@@ -90,20 +96,30 @@ export function appParts({ app: { object, ref }, source, children, windows }: Ap
     "Last syncs, newest first": shortRevision(syncedRevisions(object).slice(-10).reverse().join(", ")),
     "Last compared": Number.isNaN(comparedAt) ? "" : time(comparedAt),
   };
-  const button = (label: string, value: string): Button => ({ action: "run-command", label, value });
-  const name = fullName(ref);
+  const buttons = buttonsOf(details);
   return [
     rowPart(appTitle(object), appRow(object)),
     {
       kind: "fields",
       fields: Object.entries(facts).flatMap(([label, value]) => (value === "" ? [] : [{ label, value: [value] }])),
     },
-    {
-      kind: "buttons",
-      buttons: [
-        isSuspended(object) ? button("Unsuspend", `unsuspend ${name}`) : button("Sync", `sync ${name}`),
-        ...(syncsByItself(object) ? [button("Suspend for 1h", `suspend ${name} for 1h`)] : []),
-      ],
-    },
+    ...(buttons.length === 0 ? [] : [{ kind: "buttons", buttons } as const]),
+  ];
+}
+
+/** Only commands that would be accepted now. */
+function buttonsOf({ app: { object, ref }, toSuspend, windows }: AppDetails): readonly Button[] {
+  const button = (label: string, value: string): Button => ({ action: "run-command", label, value });
+  const name = fullName(ref);
+  const isBusy = isArgo(object) && isSyncing(object);
+  const isEnding = textAt(object, "status", "operationState", "phase") === "Terminating";
+  const isUnread = isArgo(object) && !["Synced", "OutOfSync"].includes(textAt(object, "status", "sync", "status"));
+  const maySync = !isSuspended(object) && !isBusy && !isUnread && windows?.allows !== "none";
+  const other = toSuspend?.ref.uid === ref.uid ? "" : ` its owner ${toSuspend?.ref.name.slice(0, 40)}`;
+  return [
+    ...(isSuspended(object) ? [button("Unsuspend", `unsuspend ${name}`)] : []),
+    ...(maySync ? [button("Sync", `sync ${name}`)] : []),
+    ...(isBusy && !isEnding ? [button("Terminate the sync", `sync ${name} --terminate`)] : []),
+    ...(toSuspend === null ? [] : [button(`Suspend${other} for 1h`, suspendCommand(toSuspend, hourMs))]),
   ];
 }

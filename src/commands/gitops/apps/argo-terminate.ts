@@ -1,0 +1,64 @@
+// Plans the end of the sync that an Argo CD application is running, as `argocd app terminate-op` does.
+
+import { draft } from "../../../changes/drafts/change.ts";
+import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
+import { fullName } from "../../../core/kube/kube.ts";
+import type { Draft } from "../../../core/records/plan.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
+import { appTitle, isArgo, safeLine, shortRevision } from "../../../kubernetes/gitops/app.ts";
+import { revisionOf } from "../../../kubernetes/gitops/argo-history.ts";
+import { isRunning, nextStopStep, terminating } from "../../../kubernetes/gitops/operation.ts";
+import { argoTermination } from "../../../kubernetes/judges/argo-termination.ts";
+import { type App, appPatch, asApply, formatApp } from "./app-change.ts";
+
+export function checkTerminable({ object, ref }: App, more: { to: unknown; for: unknown }): Refusal | null {
+  const name = fullName(ref);
+  if (!isArgo(object))
+    return refuse(
+      "bad-argument",
+      `A sync of ${appTitle(object)} can't be terminated.`,
+      `Its state: \`/ops apps ${name}\``,
+    );
+  if (more.to === undefined && more.for === undefined) return null;
+  const says = "--terminate only ends the running sync, so it takes no revision or duration.";
+  return refuse("bad-argument", says, `First type \`/ops sync ${name} --terminate\``);
+}
+
+export function terminationDraft(app: App, { requestedAt, isAhead }: CommandContext): Draft | Refusal {
+  const { object, ref } = app;
+  const step = nextStopStep(object, null, requestedAt);
+  if (!("patch" in step) && isAhead !== true)
+    return refuse(
+      "already-so",
+      `${appTitle(object)} ${step.kind === "over" ? "is not syncing" : "is already ending its sync"}.`,
+      `Its state: \`/ops apps ${fullName(ref)}\``,
+    );
+  const state = isRunning(object) ? mapAt(object, "status", "operationState") : {};
+  const startedAt = textAt(state, "startedAt");
+  const operation = mapAt(object.operation ?? state.operation);
+  const revision = safeLine(shortRevision(revisionOf(operation.sync)));
+  return draft({
+    title: `Terminate the sync of ${formatApp(app)}${revision && ` to ${revision}`}`,
+    // The approval is for this sync, and not for one that starts while the request waits.
+    changes: [
+      {
+        ...appPatch(app, "patch" in step ? step.patch : terminating),
+        bound: { fields: ["operation"], facts: { "start of the sync": startedAt || "not started" } },
+      },
+    ],
+    goals: [{ kind: "status", object: ref, judge: argoTermination.name, expected: { startedAt } }],
+    undo: { kind: "none", because: "sync it again." },
+    highlights: [
+      formatStart(operation, state),
+      "Its running hooks are deleted. What it has applied stays, and the rest is not applied.",
+    ],
+    alsoDecidedAs: asApply(app),
+  });
+}
+
+function formatStart(operation: JsonObject, state: JsonObject): string {
+  const by = safeLine(textAt(operation, "initiatedBy", "username")) || "Argo CD";
+  if (state.startedAt === undefined) return `${by} asked for it, and it has not started.`;
+  return `${by} started it at ${textAt(state, "startedAt")}. ${safeLine(textAt(state, "message"))}`.trim();
+}

@@ -1,0 +1,116 @@
+// Plans the suspension of an app or an ApplicationSet, and finds the one that is in force.
+
+import { canonicalJson } from "../../../core/json/digest.ts";
+import { at, type JsonObject, mapAt } from "../../../core/json/json.ts";
+import { fullName } from "../../../core/kube/kube.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { HeldField } from "../../../core/ports/past-changes.ts";
+import type { PlannedEnd } from "../../../core/records/temporary-change.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { formatDuration } from "../../../core/time/duration.ts";
+import { appTitle, isSuspended, syncsByItself } from "../../../kubernetes/gitops/app.ts";
+import {
+  isApplicationSet,
+  type Suspension,
+  setIgnores,
+  setNeverUpdates,
+  withoutAutomated,
+} from "../../../kubernetes/gitops/argo-owners.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import {
+  firstToSuspend,
+  readSpecOwner,
+  type SpecOwner,
+  suspendCommand,
+  suspensionOf,
+} from "../../../kubernetes/live/suspension.ts";
+
+export interface Suspendable {
+  readonly how: Suspension;
+  readonly owner: SpecOwner | null;
+  /** Set if an owner would undo the suspension: the one to suspend first. */
+  readonly first: Live | null;
+  readonly held: readonly HeldField[];
+}
+
+export async function readSuspendable(cluster: Cluster, app: Live, held: readonly HeldField[]): Promise<Suspendable> {
+  const how = await suspensionOf(cluster, app);
+  const owner = await readSpecOwner(cluster, app, how);
+  const first = owner?.kind === "read" && owner.undoes ? await firstToSuspend(cluster, owner.live) : null;
+  return { how, owner, first, held };
+}
+
+/** The bot's own suspension of the object, while the object still shows it. */
+export const heldOn = ({ object, ref }: Live, held: readonly HeldField[]): HeldField | undefined =>
+  held.find(
+    (one) =>
+      fullName(one.object) === fullName(ref) &&
+      one.object.uid === ref.uid &&
+      canonicalJson(at(object, ...one.field) ?? null) === canonicalJson(one.during),
+  );
+
+export const removesAutomated = ({ field }: Suspension): boolean => field.join() === withoutAutomated.field.join();
+
+/** An app without `automated` looks like one that never had it. This gives it the mark of newer versions, for display. */
+export function withSuspensionShown(app: Live, held: readonly HeldField[]): Live {
+  const own = heldOn(app, held);
+  if (own === undefined || !removesAutomated(own)) return app;
+  const spec = mapAt(app.object, "spec");
+  const syncPolicy = { ...mapAt(spec, "syncPolicy"), automated: { ...mapAt(own.before), enabled: false } };
+  return { ...app, object: { ...app.object, spec: { ...spec, syncPolicy } } };
+}
+
+/** `isAhead`: an earlier step of the run may suspend the owner. */
+export function suspendFor(
+  app: Live,
+  { how, owner, first, held }: Suspendable,
+  { afterMs, isAhead }: { readonly afterMs: number; readonly isAhead: boolean },
+): PlannedEnd | Refusal {
+  const refusal = checkHasSomethingToSuspend(withSuspensionShown(app, held));
+  if (refusal !== null) return refusal;
+  if (first === null || owner?.kind !== "read" || isAhead)
+    return { ...how, afterMs, before: at(app.object, ...how.field) ?? null };
+  const command = suspendCommand(first, afterMs);
+  const above = first.ref.uid === owner.live.ref.uid ? "" : ` That one is in turn below ${appTitle(first.object)}.`;
+  const forGood = isApplicationSet(owner.live.object) ? "ignoreApplicationDifferences" : "ignoreDifferences";
+  return refuse(
+    "owner-reverts",
+    `${appTitle(owner.live.object)} manages ${app.ref.name} and would end its suspension within seconds.${above}`,
+    `Type \`/ops ${command}\` and then repeat your command. To spare that step, add /${how.field.slice(0, 2).join("/")} to the ${forGood} of ${owner.live.ref.name}.`,
+    [{ label: `Suspend ${first.ref.name} for ${formatDuration(afterMs)}`.slice(0, 70), command }],
+  );
+}
+
+function checkHasSomethingToSuspend({ object, ref }: Live): Refusal | null {
+  const untilWhen = "If the bot did that, `/ops temp` shows until when.";
+  if (isApplicationSet(object))
+    return setIgnores(object, null, withoutAutomated.field)
+      ? refuse("already-so", `${appTitle(object)} already leaves the sync policy of its apps alone.`, untilWhen)
+      : null;
+  if (isSuspended(object)) return refuse("already-so", `${appTitle(object)} is already suspended.`, untilWhen);
+  if (syncsByItself(object)) return null;
+  const hint = `Its state: \`/ops apps ${fullName(ref)}\``;
+  return refuse("already-so", `${appTitle(object)} has no automatic sync to suspend.`, hint);
+}
+
+/** For the card: what happens at the end, and what may end it sooner. */
+export function suspensionLines(object: JsonObject, { afterMs }: PlannedEnd, facts: Suspendable): readonly string[] {
+  const length = formatDuration(afterMs);
+  const end = isApplicationSet(object)
+    ? `For ${length} it leaves the sync policy of its apps alone, so that they can be suspended. They go on syncing until then.`
+    : `After ${length} it syncs by itself again, also during a halt or a freeze. Update the source before then to keep your change.`;
+  const removal = "This Argo CD is older than 3.1, so the bot removes `automated` and puts it back afterwards.";
+  return [end, ...(removesAutomated(facts.how) ? [removal] : []), ...ownerLines(facts)];
+}
+
+function ownerLines({ owner, held }: Suspendable): readonly string[] {
+  if (owner === null) return [];
+  if (owner.kind === "unread") return [`${owner.title} can't be read, and may end the suspension at once.`];
+  const { object } = owner.live;
+  if (heldOn(owner.live, held) !== undefined)
+    return [`It may end sooner, together with the suspension of ${appTitle(object)}.`];
+  if (!isApplicationSet(object)) return [`The next sync of ${appTitle(object)} may end the suspension.`];
+  return setNeverUpdates(object) && !setIgnores(object, null, withoutAutomated.field)
+    ? [`${appTitle(object)} ends the suspension at once if its controller runs with --policy=sync.`]
+    : [];
+}

@@ -1,0 +1,35 @@
+// Reads the sources and revisions of an Argo CD application, which has either one source or a list of them.
+
+import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+
+export const hasSeveralSources = (app: JsonObject): boolean => listAt(app, "spec", "sources").length > 0;
+
+/** Of a spec, an entry of the history or the result of a sync. */
+export function sourcesOf(holder: Json | undefined): readonly JsonObject[] {
+  const several = listAt(holder, "sources");
+  return several.length > 0 ? several.map((one) => mapAt(one)) : [mapAt(holder, "source")];
+}
+
+/** As `--to` takes it: one revision for each source, with commas between them. */
+export const revisionOf = (holder: Json | undefined): string =>
+  listAt(holder, "revisions").join(",") || textAt(holder, "revision");
+
+/** The revision that the app's source names now. */
+export const comparedRevision = (app: JsonObject): string => revisionOf(mapAt(app, "status", "sync"));
+
+/** Oldest first. */
+export const syncedRevisions = (app: JsonObject): readonly string[] =>
+  listAt(app, "status", "history")
+    .map(revisionOf)
+    .filter((one) => one !== "");
+
+/** A commit may be typed short, and a chart version may not. */
+export function isMeant(revision: string, typed: string): boolean {
+  const [whole, parts] = [revision.split(","), typed.split(",")];
+  return (
+    whole.length === parts.length &&
+    parts.every(
+      (part, index) => whole[index] === part || (/^[0-9a-f]{7,}$/.test(part) && whole[index]?.startsWith(part)),
+    )
+  );
+}

@@ -1,0 +1,74 @@
+// Predicts whether an ApplicationSet or a parent app would undo a suspension. In doubt it would: the owner can be suspended first.
+
+import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { fieldManager } from "../../core/kube/kube.ts";
+import { matchesWildcard } from "../../core/text/glob.ts";
+import { fieldDifferences } from "../diff.ts";
+import { healsItself } from "./app.ts";
+
+/** The field that suspends an object, and its value while it does. */
+export interface Suspension {
+  readonly field: readonly string[];
+  /** null: the field is removed. */
+  readonly during: Json;
+}
+
+export const isApplicationSet = (object: JsonObject): boolean => object.kind === "ApplicationSet";
+
+/** Argo CD before 3.1 has no `automated.enabled`. */
+export const withoutAutomated: Suspension = { field: ["spec", "syncPolicy", "automated"], during: null };
+
+/** A set has no switch. It is told to leave the sync policy of its apps alone (Controlling-Resource-Modification.md). */
+export function setSuspension(set: JsonObject): Suspension {
+  const field = ["spec", "ignoreApplicationDifferences"];
+  return { field, during: [...listAt(set, ...field), { jsonPointers: ["/spec/syncPolicy"] }] };
+}
+
+/** Of jq, only a plain path such as `.spec.syncPolicy` is understood. */
+function covers(rule: Json, field: readonly string[]): boolean {
+  const paths = listAt(rule, "jqPathExpressions")
+    .map((one) => textAt(one).trim())
+    .filter((one) => /^(\.\w+\??)+$/.test(one))
+    .map((one) => one.replaceAll(".", "/").replaceAll("?", ""));
+  return [...listAt(rule, "jsonPointers"), ...paths].some(
+    (pointer) => pointer !== "" && `/${field.join("/")}/`.startsWith(`${textAt(pointer)}/`),
+  );
+}
+
+/** `app`: null asks about all of its apps. */
+export const setIgnores = (set: JsonObject, app: string | null, field: readonly string[]): boolean =>
+  listAt(set, "spec", "ignoreApplicationDifferences").some(
+    (rule) => ["", app].includes(textAt(rule, "name")) && covers(rule, field),
+  );
+
+/** The controller's flag `--policy` overrides this, and the bot can't see that flag. */
+export const setNeverUpdates = (set: JsonObject): boolean =>
+  ["create-only", "create-delete"].includes(textAt(set, "spec", "syncPolicy", "applicationsSync"));
+
+/** Argo CD leaves a field alone that Git does not have. A field that is there already is taken to come from Git. */
+export function parentUndoes(parent: JsonObject, child: JsonObject, { field, during }: Suspension): boolean {
+  if (!healsItself(parent) || at(child, ...field) === undefined) return false;
+  const [name, namespace] = [textAt(child, "metadata", "name"), textAt(child, "metadata", "namespace")];
+  const object = Object.entries({ group: "argoproj.io", kind: textAt(child, "kind"), name, namespace });
+  return !listAt(parent, "spec", "ignoreDifferences")
+    .filter((rule) => object.every(([key, value]) => matchesWildcard(textAt(rule, key) || "*", value)))
+    .some(
+      // A removed field has no manager.
+      (rule) =>
+        covers(rule, field) || (during !== null && listAt(rule, "managedFieldsManagers").includes(fieldManager)),
+    );
+}
+
+/** Whether an update of an app or an ApplicationSet does nothing but keep it from deploying. */
+export function onlyStopsSyncing(before: JsonObject | null, after: JsonObject | null): boolean {
+  if (before === null || after === null) return false;
+  const stops: Readonly<Record<string, (value: Json | undefined) => boolean>> = {
+    operation: (value) => value === undefined,
+    "spec.suspend": (value) => value === true,
+    "spec.syncPolicy.automated": (value) => value === undefined,
+    "spec.syncPolicy.automated.enabled": (value) => value === false,
+  };
+  return fieldDifferences(before, after).every(({ path, before: was, after: is }) =>
+    /^spec\.ignoreApplicationDifferences(\[\d+\])?$/.test(path) ? was === undefined : stops[path]?.(is) === true,
+  );
+}
