@@ -1,8 +1,8 @@
-// Checks whether Argo CD or Flux has finished the sync that carries the plan's token.
+// Checks whether Argo CD has finished the sync that carries the plan's token.
 
 import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { appRow, safeLine } from "../gitops/app.ts";
+import { safeLine } from "../gitops/app.ts";
 import { isBlockedByWindow } from "../gitops/operation.ts";
 import type { JobStatus } from "../job-status.ts";
 import type { Judge } from "./judge.ts";
@@ -50,16 +50,3 @@ function formatDegraded(app: JsonObject): string {
   if (one === undefined) return "";
   return ` ${safeLine(`${textAt(one, "kind")} ${textAt(one, "name")}: ${textAt(one, "health", "message")}`)}`;
 }
-
-export const fluxSync: Judge = {
-  name: "flux-sync",
-  read(app, { token }) {
-    if (textAt(app, "status", "lastHandledReconcileAt") !== token)
-      return status("running", "Flux has not reported on this sync.");
-    const { state, why, revision } = appRow(app);
-    if (state === "failing") return status("failed", `The sync failed: ${why}`);
-    return state === "in sync"
-      ? status("succeeded", `Flux has applied ${revision}.`)
-      : status("running", `Its state is “${state}”. ${why}`.trim());
-  },
-};

@@ -2,7 +2,8 @@
 
 import { argoRollout } from "./argo-rollout.ts";
 import { argoTermination } from "./argo-termination.ts";
-import { argoSync, fluxSync } from "./gitops.ts";
+import { fluxFetch, fluxSync } from "./flux.ts";
+import { argoSync } from "./gitops.ts";
 import { helmReleaseJudge } from "./helm-release.ts";
 import type { Judge } from "./judge.ts";
 import { refreshed } from "./refreshed.ts";
@@ -13,6 +14,7 @@ export const judges: readonly Judge[] = [
   argoRollout,
   argoSync,
   argoTermination,
+  fluxFetch,
   fluxSync,
   renewed,
   refreshed,
