@@ -3,38 +3,39 @@
 
 import { canonicalJson } from "../../src/core/json/digest.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
+import { hasSeveralSources, revisionOf } from "../../src/kubernetes/gitops/argo-history.ts";
 import { checkSyncWindows } from "../../src/kubernetes/gitops/sync-windows.ts";
-import { type Commit, type GitOpsContext, marked, timestamp } from "./context.ts";
+import { headOf, type Installation, isHook, manifestsOf, resourceOf } from "./argo-manifests.ts";
+import { type GitOpsContext, timestamp } from "./context.ts";
 
-export async function argoRound(world: GitOpsContext, namespace: string): Promise<void> {
-  const path = `/apis/argoproj.io/v1alpha1/namespaces/${namespace}/applications`;
-  for (const app of listAt(await world.get(path), "items").filter(isJsonObject)) {
-    const commits = (world.repository[textAt(app, "spec", "source", "path")] ?? []).map((one) => tracked(app, one));
-    const patch = await (app.operation === undefined
-      ? compare(world, app, commits.at(-1))
-      : operate(world, app, commits));
-    if (patch !== null) await world.update(`${path}/${textAt(app, "metadata", "name")}`, app, patch);
+type World = GitOpsContext & { readonly argo: Installation };
+
+export async function argoRound(context: GitOpsContext, argo: Installation): Promise<void> {
+  const world = { ...context, argo };
+  for (const namespace of [argo.namespace, ...(argo.appNamespaces ?? [])]) {
+    const path = `/apis/argoproj.io/v1alpha1/namespaces/${namespace}/applications`;
+    for (const app of listAt(await world.get(path), "items").filter(isJsonObject)) {
+      const patch = await (app.operation === undefined ? compare(world, app) : operate(world, app));
+      if (patch !== null) await world.update(`${path}/${textAt(app, "metadata", "name")}`, app, patch);
+    }
   }
 }
 
-function tracked(app: JsonObject, { revision, deployment }: Commit): Commit {
-  const { namespace, name } = mapAt(deployment, "metadata");
-  const id = `${textAt(app, "metadata", "name")}:apps/Deployment:${namespace}/${name}`;
-  return { revision, deployment: marked(deployment, "annotations", { "argocd.argoproj.io/tracking-id": id }) };
-}
+const revisionField = (app: JsonObject, revisions: readonly string[]): JsonObject =>
+  hasSeveralSources(app) ? { revisions } : { revision: revisions.join() };
 
 const blocked = "Sync operation blocked by sync window";
 
 /** A window also holds back an operation that is being terminated (controller/sync.go). */
-async function isBlocked(world: GitOpsContext, app: JsonObject, how: "manual" | "automatic"): Promise<boolean> {
-  const path = `/apis/argoproj.io/v1alpha1/namespaces/${textAt(app, "metadata", "namespace")}/appprojects`;
+async function isBlocked(world: World, app: JsonObject, how: "manual" | "automatic"): Promise<boolean> {
+  const path = `/apis/argoproj.io/v1alpha1/namespaces/${world.argo.namespace}/appprojects`;
   const projects = listAt(await world.get(path), "items");
   const project = projects.find((one) => textAt(one, "metadata", "name") === textAt(app, "spec", "project"));
   const { allows } = checkSyncWindows(mapAt(project), app, Date.now());
   return allows === "none" || (allows === "manual" && how === "automatic");
 }
 
-async function operate(world: GitOpsContext, app: JsonObject, commits: readonly Commit[]): Promise<JsonObject | null> {
+async function operate(world: World, app: JsonObject): Promise<JsonObject | null> {
   const state = mapAt(app, "status", "operationState");
   // As `setOperationState` does up to Argo CD 3.5, this merge patch keeps every field of the last operation that the new one lacks.
   if (state.phase !== "Running" && state.phase !== "Terminating") {
@@ -55,21 +56,42 @@ async function operate(world: GitOpsContext, app: JsonObject, commits: readonly 
     return { operation: null, status: { operationState: terminated } };
   }
   // A retry waits for the next second.
-  return state.finishedAt === timestamp() ? null : syncOnce(world, app, commits);
+  return state.finishedAt === timestamp() ? null : syncOnce(world, app);
 }
 
-async function syncOnce(world: GitOpsContext, app: JsonObject, commits: readonly Commit[]): Promise<JsonObject> {
+const waiting = "waiting for healthy state of";
+
+/** Returns the first complaint. */
+async function applyAll(world: World, objects: readonly JsonObject[]): Promise<string | null> {
+  const errors = await Promise.all(objects.map((one) => world.apply(one, "argocd-controller")));
+  return errors.find((one) => one !== null) ?? null;
+}
+
+/** Hooks run as PostSync ones do: after the other objects have become healthy, for which the sync waits without a limit. */
+async function runHooks(world: World, all: readonly JsonObject[]): Promise<string | null> {
+  if (!all.some(isHook)) return null;
+  for (const object of all.filter((one) => !isHook(one))) {
+    const { group, kind, name } = resourceOf(object);
+    if (!(await world.compare(object)).isHealthy) return `${waiting} ${group}/${kind}/${name}`;
+  }
+  return applyAll(world, all.filter(isHook));
+}
+
+async function syncOnce(world: World, app: JsonObject): Promise<JsonObject | null> {
   const state = mapAt(app, "status", "operationState");
   const operation = mapAt(state, "operation");
-  const [revision, only] = [textAt(operation, "sync", "revision"), listAt(operation, "sync", "resources")];
-  const commit = commits.find((one) => one.revision === revision);
-  const isLeftOut = only.length > 0 && !only.some((one) => textAt(one, "kind") === "Deployment");
+  const [revision, only] = [revisionOf(operation.sync), listAt(operation, "sync", "resources")];
+  const synced = revisionField(app, revision.split(","));
+  const chosen = manifestsOf(world.argo, app, revision.split(","))?.filter(
+    (object) => only.length === 0 || only.some((one) => textAt(one, "kind") === object.kind),
+  );
+  const unapplied = textAt(state, "message").startsWith(waiting) ? [] : (chosen ?? []).filter((one) => !isHook(one));
   const error =
-    commit === undefined
+    chosen === undefined
       ? `unable to resolve '${revision}' to a commit SHA`
-      : isLeftOut
-        ? null
-        : await world.apply(commit.deployment, "argocd-controller");
+      : ((await applyAll(world, unapplied)) ?? (await runHooks(world, chosen)));
+  if (error?.startsWith(waiting))
+    return error === state.message ? null : { status: { operationState: { message: error } } };
   const ended = { finishedAt: timestamp(), message: error ?? "successfully synced (all tasks run)" };
   const [retries, limit] = [numberAt(state, 0, "retryCount"), numberAt(operation, 0, "retry", "limit")];
   if (error !== null && (retries < limit || limit < 0))
@@ -78,8 +100,10 @@ async function syncOnce(world: GitOpsContext, app: JsonObject, commits: readonly
   const history = listAt(app, "status", "history");
   const entry = {
     id: history.length,
-    revision,
-    source: mapAt(app, "spec", "source"),
+    ...synced,
+    ...(hasSeveralSources(app)
+      ? { sources: listAt(app, "spec", "sources") }
+      : { source: mapAt(app, "spec", "source") }),
     deployStartedAt: textAt(state, "startedAt"),
     deployedAt: ended.finishedAt,
   };
@@ -91,22 +115,23 @@ async function syncOnce(world: GitOpsContext, app: JsonObject, commits: readonly
   };
 }
 
-async function compare(world: GitOpsContext, app: JsonObject, head: Commit | undefined): Promise<JsonObject | null> {
-  if (head === undefined) return null;
-  const { revision, deployment } = head;
-  const { isSame, isHealthy } = await world.compare(deployment);
-  const [status, health] = [isSame ? "Synced" : "OutOfSync", isHealthy ? "Healthy" : "Progressing"];
-  const resource = {
-    group: "apps",
-    kind: "Deployment",
-    namespace: textAt(deployment, "metadata", "namespace"),
-    name: textAt(deployment, "metadata", "name"),
+async function compare(world: World, app: JsonObject): Promise<JsonObject | null> {
+  const head = headOf(world.argo, app);
+  const objects = manifestsOf(world.argo, app, head)?.filter((one) => !isHook(one));
+  if (objects === undefined) return null;
+  const compared = await Promise.all(objects.map(async (one) => ({ one, ...(await world.compare(one)) })));
+  const isSame = compared.every((one) => one.isSame);
+  const isHealthy = compared.every((one) => one.isHealthy);
+  const seen = {
+    controllerNamespace: world.argo.namespace,
+    sync: { status: isSame ? "Synced" : "OutOfSync", ...revisionField(app, head) },
+    health: { status: compared.some((one) => one.isDegraded) ? "Degraded" : isHealthy ? "Healthy" : "Progressing" },
+    resources: compared.map(({ one, isSame }) => ({ ...resourceOf(one), status: isSame ? "Synced" : "OutOfSync" })),
   };
-  const seen = { sync: { status, revision }, health: { status: health }, resources: [{ ...resource, status }] };
   const patch = { status: { ...seen, reconciledAt: timestamp() } };
   const automated = at(app, "spec", "syncPolicy", "automated");
   const last = mapAt(app, "status", "operationState");
-  const isAttempted = textAt(last, "operation", "sync", "revision") === revision;
+  const isAttempted = revisionOf(mapAt(last, "operation", "sync")) === head.join();
   const maySync =
     isJsonObject(automated) &&
     automated.enabled !== false &&
@@ -118,9 +143,9 @@ async function compare(world: GitOpsContext, app: JsonObject, head: Commit | und
         initiatedBy: { automated: true },
         retry: { limit: 5 },
         sync: {
-          revision,
+          ...revisionField(app, head),
           ...(automated.prune === true && { prune: true }),
-          ...(isAttempted && { resources: [resource] }),
+          ...(isAttempted && { resources: compared.filter((one) => !one.isSame).map(({ one }) => resourceOf(one)) }),
         },
       },
     };

@@ -1,7 +1,7 @@
 // Shared context of the fake Argo CD and Flux: an API server, in-memory repositories and server-side apply.
 
 import { asClusterName } from "../../src/core/ids.ts";
-import { at, type JsonObject, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
+import { at, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { Api, defaultTiming } from "../../src/integrations/kubernetes/api.ts";
@@ -19,8 +19,9 @@ export type Repository = Readonly<Record<string, readonly Commit[]>>;
 
 export const timestamp = (): string => `${new Date().toISOString().slice(0, 19)}Z`;
 
-const deploymentPath = (one: JsonObject): string =>
-  `/apis/apps/v1/namespaces/${textAt(one, "metadata", "namespace")}/deployments/${textAt(one, "metadata", "name")}`;
+/** For kinds of a named group whose plural ends in a plain s. */
+const objectPath = (one: JsonObject): string =>
+  `/apis/${one.apiVersion}/namespaces/${textAt(one, "metadata", "namespace")}/${textAt(one, "kind").toLowerCase()}s/${textAt(one, "metadata", "name")}`;
 
 export type GitOpsContext = Awaited<ReturnType<typeof openGitOpsContext>>;
 
@@ -58,16 +59,20 @@ export async function openGitOpsContext(kubeconfig: string, repository: Reposito
       if (complaint !== null) throw new Error(complaint);
     },
     apply: (wanted: JsonObject, fieldManager: string) =>
-      send(deploymentPath(wanted), wanted, { fieldManager, force: "true" }),
+      send(objectPath(wanted), wanted, { fieldManager, force: "true" }),
     /** Fields that the repository leaves out are no drift. */
     async compare(wanted: JsonObject) {
-      const live = await get(deploymentPath(wanted));
+      const live = await get(objectPath(wanted));
       const counts = ["replicas", "updatedReplicas", "availableReplicas"].map((key) => at(live, "status", key));
+      const isObserved = at(live, "status", "observedGeneration") === at(live, "metadata", "generation");
       return {
         isSame: fieldDifferences(wanted, live).every(({ before }) => before === undefined),
         isHealthy:
-          at(live, "status", "observedGeneration") === at(live, "metadata", "generation") &&
-          counts.every((count) => count === numberAt(live, -1, "spec", "replicas")),
+          wanted.kind !== "Deployment" ||
+          (isObserved && counts.every((count) => count === numberAt(live, -1, "spec", "replicas"))),
+        isDegraded:
+          isObserved &&
+          listAt(live, "status", "conditions").some((one) => textAt(one, "reason") === "ProgressDeadlineExceeded"),
       };
     },
     close: () => connection.close(),

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import type { SampleCluster } from "../cluster/cluster.ts";
 import { argoRound } from "./argo-cd.ts";
-import { openGitOpsContext } from "./context.ts";
+import { type GitOpsContext, openGitOpsContext } from "./context.ts";
 import { fluxRound } from "./flux.ts";
 import { appsNamespace, definitions, repository, sampleApps, surroundings } from "./seed.ts";
 
@@ -13,7 +13,13 @@ const sourceDefinition = "gitrepositories.source.toolkit.fluxcd.io";
 
 export async function startControllers(kubeconfig: string, everyMs: number, failed: (error: unknown) => void) {
   const world = await openGitOpsContext(kubeconfig, repository);
-  const round = () => Promise.all([argoRound(world, appsNamespace), fluxRound(world, appsNamespace)]).catch(failed);
+  const argo = { namespace: appsNamespace, repository };
+  const round = () => Promise.all([argoRound(world, argo), fluxRound(world, appsNamespace)]).catch(failed);
+  return startRounds(world, round, everyMs);
+}
+
+/** Closes the context when it is stopped. */
+export async function startRounds(world: GitOpsContext, round: () => Promise<unknown>, everyMs: number) {
   for (let count = 0; count < firstRounds; count += 1) await round();
   const stopping = new AbortController();
   const running = (async () => {

@@ -113,18 +113,7 @@ async function build(place: Place, toolchain: Toolchain, settings: BuildSettings
     // -mod=readonly: what go.mod and go.sum pin is what is built, or the build fails.
     await runGo(
       toolchain,
-      [
-        "build",
-        "-mod=readonly",
-        "-trimpath",
-        "-buildvcs=false",
-        ...(component.buildFlags ?? []),
-        "-ldflags",
-        flags,
-        "-o",
-        partial,
-        component.package,
-      ],
+      ["build", "-mod=readonly", "-trimpath", "-buildvcs=false", "-ldflags", flags, "-o", partial, component.package],
       component,
       settings,
     );

@@ -21,7 +21,6 @@ export type Component = {
   readonly requires: string;
   /** Linker flags for a version such as `v1.36.3`, so that the program says its version as a release would. */
   readonly stamp: (version: string) => readonly string[];
-  readonly buildFlags?: readonly string[];
   /** Built only when a test asks for it by name: `build.ts`, and with it CI, leave it out. */
   readonly isOnDemand?: true;
 };
@@ -113,9 +112,6 @@ export const components: readonly Component[] = [
     package: ".",
     requires: "github.com/argoproj/argo-cd/v3",
     stamp: () => [],
-    // It shares no compiled package with the others, and the tests do not need it optimised.
-    buildFlags: ["-gcflags=all=-N -l -dwarf=false"],
-    isOnDemand: true,
   },
   fluxController("source-controller"),
   fluxController("kustomize-controller"),

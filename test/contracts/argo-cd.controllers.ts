@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { test } from "node:test";
 import { repository } from "../../demo/gitops/seed.ts";
 import { createRepository, installArgoCd } from "../cluster/argo-cd.ts";
-import { programsFor } from "../cluster/build.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { kubeconfigText } from "../cluster/users.ts";
@@ -25,11 +24,9 @@ const settings = {
 };
 
 test("the real Argo CD", async (t) => {
-  const say = (line: string) => process.stderr.write(`test bed: ${line}\n`);
-  const program = (await programsFor({ environment: process.env, say }, ["argo-cd"])).get("argo-cd") ?? "";
   const cluster = await startTestCluster();
   const directory = mkdtempSync(join(tmpdir(), "countersign-argo-"));
-  const argo = await installArgoCd(t, cluster, { program, directory });
+  const argo = await installArgoCd(t, cluster, { directory });
   const commits = repository["apps/website"].map(({ deployment }) => ({
     "apps/website/deployment.json": deployment,
     "apps/website/settings.json": settings,
