@@ -78,10 +78,14 @@ export async function installArgoCd(
   const program = programs.get("argo-cd") ?? "";
   await installCrds(cluster, crds);
   await send(cluster, JSON.stringify({ apiVersion: "v1", kind: "List", items: settingsOf(namespace) }), "apply");
+  // The repo server runs this script of Argo CD's image for every commit, also without GnuPG.
+  const [script, bin] = ["git-verify-wrapper.sh", join(directory, "bin")];
+  await mkdir(bin);
+  await writeFile(join(bin, script), await filesOfModule(...crdModules.current, [`hack/${script}`]), { mode: 0o755 });
   const redis = await startRedis(process.env);
   t.after(() => redis.stop());
   const environment = {
-    PATH: `${dirname(programs.get("helm") ?? "")}${delimiter}${process.env.PATH}`,
+    PATH: [bin, dirname(programs.get("helm") ?? ""), process.env.PATH].join(delimiter),
     HOME: directory,
     TMPDIR: directory,
     KUBECONFIG: cluster.kubeconfig("admin"),
@@ -102,12 +106,14 @@ export async function installArgoCd(
   await start(
     "repo-server",
     ...["--address=127.0.0.1", `--port=${port}`, "--metrics-address=127.0.0.1", `--metrics-port=${metricsPort}`],
-    ...[`--redis=127.0.0.1:${redis.port}`, "--disable-tls"],
+    ...[`--redis=127.0.0.1:${redis.port}`, "--disable-tls", "--client-ca-path="],
   );
   return {
     startController: (home = namespace, ...appNamespaces: readonly string[]) =>
       start("controller", home, `127.0.0.1:${port}`, ...appNamespaces),
     startApplicationSets: () => start("applicationsets", namespace),
+    /** Which program has ended by itself, if any. */
+    ended: () => started.filter((one) => one.ended() !== undefined).map((one) => `${one.name}: ${one.ended()}`)[0],
     logs: () => tailsOf(started),
   };
 }

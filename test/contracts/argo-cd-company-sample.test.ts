@@ -39,6 +39,7 @@ function oldApplicationCrd() {
 test("an ordinary company on the fake Argo CD", async (t) => {
   const place = await startLinkedTestEnv(t, {
     config: (text) => `${oneApproval(text)}limits: { commandsPerMinute: 1000 }\n`,
+    imageTrouble: { "v2-missing": "missing" },
   });
   const { objects } = place.cluster;
   for (const object of [
@@ -72,7 +73,7 @@ test("an ordinary company on the fake Argo CD", async (t) => {
       argoRound(world, { namespace: namespaces.legacy, trackingLabel, repository }),
       setsRound(world, namespaces.argo),
     ]).catch((error) => errors.push(error));
-  const controllers = await startRounds(world, round, 100);
+  const controllers = await startRounds(world, round, 150);
   try {
     const revisions = await deployReleases(admin, first);
     const clock = new JumpClock();

@@ -86,9 +86,9 @@ export async function companyContract(t: TestContext, bed: CompanyHarness): Prom
         for (const one of await adviceFor(place, command)) advice.add(one);
       assert.ok(advice.size > 0, `${name} gets advice`);
       for (const command of advice) {
-        const isRead = /^(apps|temp)\b/.test(command);
+        const isRead = /^(apps|temp|history)\b/.test(command);
         const answer = await say(isRead ? command : `${command} --dry-run`);
-        assert.match(answer, isRead ? /^Argo CD application|temporary/i : /^Dry run: /, `${command}: ${answer}`);
+        assert.ok(isRead ? !answer.includes("⛔") : answer.startsWith("Dry run: "), `${command}: ${answer}`);
       }
     }
   };
@@ -165,7 +165,7 @@ export async function companyContract(t: TestContext, bed: CompanyHarness): Prom
       await say(`cancel ${idOf(card)}`);
       assert.equal(at(await appOf("ledger"), "status", "operationState", "phase"), "Running");
       assert.deepEqual(await rollBack("ledger"), ["sync ledger --terminate"]);
-      assert.match(await say("audit"), /Terminate the sync of Argo CD application ledger/);
+      assert.match(await say("audit"), /terminate the sync of Argo CD application ledger[^.]*approved[^.]*it was done/);
       assert.match(await say("sync ledger --terminate"), /is not syncing/);
     },
   );

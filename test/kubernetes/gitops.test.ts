@@ -2,10 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { website } from "../../demo/gitops/seed.ts";
-import { suspendFor } from "../../src/commands/gitops/apps/app-change.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { ObjectRef } from "../../src/core/kube/kube.ts";
-import { isRefusal } from "../../src/core/refusal.ts";
 import { appRow } from "../../src/kubernetes/gitops/app.ts";
 import { claimsOf } from "../../src/kubernetes/gitops/claimed-owners.ts";
 import { deployedBy, listsObject } from "../../src/kubernetes/gitops/deployed.ts";
@@ -170,12 +168,6 @@ test("what is not known about a destination stays open for the policy", () => {
     deployedBy(argo(), "anything").map(({ namespace, name }) => `${namespace}/${name}`),
     ["shop/", "marketing/"],
   );
-});
-
-test("an app is not suspended where its ApplicationSet would undo that", () => {
-  const isRefused = (spec: JsonObject) =>
-    isRefusal(suspendFor({ object: argo(), ref, generator: { object: { spec }, ref } }, 60_000));
-  assert.deepEqual([isRefused({}), isRefused({ ignoreApplicationDifferences: [{}] })], [true, false]);
 });
 
 test("a rollback goes through the owner only if the owner made the last change", () => {

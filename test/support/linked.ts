@@ -7,7 +7,7 @@ import type { Link } from "../../src/core/person.ts";
 import type { People } from "../../src/core/ports/people.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { runCli } from "../cli/capture.ts";
-import { ana, ben, startTestEnv, type TestEnv } from "./test-env.ts";
+import { ana, ben, startTestEnv, type TestEnv, type TestEnvOptions } from "./test-env.ts";
 
 /** By member id; what is changed here counts from the next look on. */
 export type Links = Map<string, Link>;
@@ -51,14 +51,17 @@ export interface LinkedTestEnv extends TestEnv {
 /** Ana and Ben have signed in, both in `readers`, who may view the namespace shop and nothing else. */
 export async function startLinkedTestEnv(
   t: TestContext,
-  options: { readonly config?: (text: string) => string; readonly rbac?: readonly string[] } = {},
+  options: Pick<TestEnvOptions, "config" | "imageTrouble"> & { readonly rbac?: readonly string[] } = {},
 ): Promise<LinkedTestEnv> {
   const links: Links = new Map([
     [ana, linkOf("ana@acme.example", ["readers", "everybody"])],
     [ben, linkOf("ben@acme.example", ["readers"])],
   ]);
   const lapsed = new Set<string>();
-  const testEnv = await startTestEnv(t, { config: (text) => withMapping(options.config?.(text) ?? text) });
+  const testEnv = await startTestEnv(t, {
+    imageTrouble: options.imageTrouble,
+    config: (text) => withMapping(options.config?.(text) ?? text),
+  });
   await grantPrinted(testEnv.cluster, testEnv.configFile, options.rbac ?? ["--namespaces", "shop"]);
   testEnv.cluster.objects.put(viewBinding("oidc:readers", "shop"));
   return {

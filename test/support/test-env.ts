@@ -76,6 +76,7 @@ export interface Teardown {
 export interface TestEnvOptions {
   readonly podReadyMs?: number;
   readonly program?: SampleClusterOptions["program"];
+  readonly imageTrouble?: SampleClusterOptions["imageTrouble"];
   readonly config?: (text: string) => string;
   readonly slack?: Partial<LocalSlackOptions>;
   readonly identitySecrets?: typeof identitySecrets;
@@ -89,6 +90,7 @@ export async function startTestEnv(t: Teardown, options: TestEnvOptions = {}): P
     from: await settledDemo(),
     tokens: demoTokens((user) => `token-of-${user}`),
     brokenImages: DEMO_BROKEN_IMAGES,
+    imageTrouble: options.imageTrouble ?? {},
     podReadyMs: options.podReadyMs ?? 20,
     program: options.program,
   });

@@ -17,12 +17,14 @@ export interface ArgoAdmin {
   edit(namespace: string, name: string, patch: JsonObject): unknown;
   /** Returns the commit's hash. */
   push(release: Release): Promise<string>;
+  /** A reason not to wait for the apps any longer. */
+  hopeless?(): string | undefined;
 }
 
 /** Takes the apps from the first release, which is pushed already, to the second. Returns both commits. */
 export async function deployReleases(admin: ArgoAdmin, first: string): Promise<readonly [string, string]> {
   const all = (what: string, holds: (app: JsonObject, name: string) => boolean) =>
-    until({ what, withinMs: 180_000 }, async () => {
+    until({ what, withinMs: 180_000, everyMs: 500, hopeless: () => admin.hopeless?.() }, async () => {
       const apps = (await admin.applications()).filter((app) => holds(app, textAt(app, "metadata", "name")));
       return ["platform", ...Object.keys(appNamespaceOf)].every((name) =>
         apps.some((app) => textAt(app, "metadata", "name") === name),
@@ -68,6 +70,7 @@ export async function startCompanyArgoCd(
     edit: (namespace, name, patch) =>
       kubectl("-n", namespace, "patch", "application", name, "--type=merge", "-p", JSON.stringify(patch)),
     push: (release) => commit(filesOf(repoURL, release)),
+    hopeless: argo.ended,
   };
   const first = await admin.push(1);
   const items = [
