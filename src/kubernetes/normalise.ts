@@ -39,11 +39,12 @@ export function normalizeObject(object: JsonObject): JsonObject {
 
 /** An operation of Argo CD that repeats the application's sources means the same without them. */
 function withoutRepeatedSources(object: JsonObject): JsonObject {
-  if (object.kind !== "Application") return object;
-  const { sources, ...sync } = mapAt(object, "operation", "sync");
-  if (sources === undefined || canonicalJson(sources) !== canonicalJson(at(object, "spec", "sources") ?? null))
-    return object;
-  return { ...object, operation: { ...mapAt(object, "operation"), sync } };
+  const sync = at(object, "operation", "sync");
+  if (object.kind !== "Application" || !isJsonObject(sync)) return object;
+  const isRepeated = (key: string, value: Json) =>
+    /^sources?$/.test(key) && canonicalJson(value) === canonicalJson(at(object, "spec", key) ?? null);
+  const kept = Object.entries(sync).filter(([key, value]) => !isRepeated(key, value));
+  return { ...object, operation: { ...mapAt(object, "operation"), sync: Object.fromEntries(kept) } };
 }
 
 /**

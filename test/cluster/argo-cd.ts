@@ -91,7 +91,7 @@ export async function installArgoCd(
     KUBECONFIG: cluster.kubeconfig("admin"),
     ARGOCD_FAKE_IN_CLUSTER: "true",
     ARGOCD_GPG_ENABLED: "false",
-    ARGOCD_PLUGINSOCKFILEPATH: directory,
+    ARGOCD_PLUGINSOCKFILEPATH: bin,
     ARGOCD_ASK_PASS_SOCK: join(directory, "ask-pass.sock"),
   };
   const started: Started[] = [];

@@ -101,11 +101,23 @@ export async function companyContract(t: TestContext, bed: CompanyHarness): Prom
     assert.match(await say("apps search"), new RegExp(`${b},${b}, ${a},${a}`));
   });
 
+  await t.test("a sync takes one revision for each source, and a termination takes none", async () => {
+    for (const [command, says] of [
+      [`sync search --to ${first} for 1h`, /takes 2 revisions, one for each source/],
+      [`sync catalog --to ${first},${first} for 1h`, /takes one revision/],
+      [`sync search --to ${first},main for 1h`, /“main” is not a full commit hash/],
+      [`sync ledger --terminate --to ${first}`, /takes no revision or duration/],
+    ] as const)
+      assert.match(await say(command), says);
+  });
+
   await t.test("a freeze stops the sync of an app whose grandchild deploys there", async () => {
     const name = /fz-\w+/.exec(
       await requestAndComplete(place, ana, "freeze production/retail for 1h because of stocktaking"),
     );
     assert.match(await say("sync platform"), /stocktaking/);
+    for (const command of ["sync ledger --terminate", "suspend platform"])
+      assert.match(await say(command), /stocktaking/);
     await requestAndComplete(place, ana, `unfreeze ${name?.[0]}`);
   });
 

@@ -207,6 +207,29 @@ export async function argoContract(t: TestContext, bed: ArgoHarness): Promise<vo
     }
   });
 
+  await check(
+    "Guarantee (delivery): The approval to terminate a sync does not end another sync that started later",
+    async () => {
+      await setWindows("default", always);
+      const startBlocked = async (revision: string) => {
+        await editApp({ operation: { sync: { revision } }, status: { operationState: null } });
+        await appWhere("a blocked sync", (_, { message }) => /blocked by sync window/.test(String(message)));
+      };
+      await startBlocked(last);
+      const card = await requestChange(place, ana, "sync website --terminate");
+      await startBlocked(first);
+      await approve(place, ben, card);
+      await waitForMatch("the card is replaced", () => said(card), /operation\.sync\.revision changed/);
+      assert.equal(at(await app(), "operation", "sync", "revision"), first);
+      await sendCommand(place, ana, `cancel ${idOf(card)}`);
+
+      await requestAndComplete(place, ana, "sync website --terminate");
+      await setWindows("default");
+      await idle();
+      assert.match(await image(), /v1\.1\.0/);
+    },
+  );
+
   await check("a sync that the bot may not stop is reported, and withdrawn once it may", async () => {
     await controller.stop();
     const card = await startSync(`sync website --to ${first}`);
