@@ -1,5 +1,6 @@
 // Formats the operations and values of changes for people.
 
+import type { Json } from "../core/json/json.ts";
 import { isEviction } from "../core/kube/kube.ts";
 import type { Part } from "../core/messages/message.ts";
 import type { ObjectChange } from "../core/records/object-change.ts";
