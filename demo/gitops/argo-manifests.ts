@@ -5,7 +5,7 @@ import { sourcesOf } from "../../src/kubernetes/gitops/argo-history.ts";
 import { type Commit, marked } from "./context.ts";
 
 /** By path, oldest commit first. The fake runs no Helm: a chart's objects are listed under the path of its values file. */
-export type ArgoRepository = Readonly<
+type ArgoRepository = Readonly<
   Record<string, readonly (Commit | { readonly revision: string; readonly objects: readonly JsonObject[] })[]>
 >;
 

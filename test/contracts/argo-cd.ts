@@ -266,6 +266,7 @@ export async function argoContract(t: TestContext, bed: ArgoHarness): Promise<vo
       await controller.stop();
       const card = await startSync(`sync website --to ${first}`);
       assert.match(await sendCommand(place, ben, "halt because of a test"), /halt/i);
+      await waitForMatch("the halt is in force", () => sendCommand(place, ben, "temp"), /are halted/);
       await bed.restartBot(() => bed.setLinked(false));
       await jumpWhenIdle(place, clock, () => 21 * 60_000);
       await idle().finally(async () => {

@@ -1,8 +1,9 @@
 // Finds the risks of a custom resource from the risk catalogue, and flags kinds that are not in it.
+
+import { onlyStopsSyncing } from "../../changes/stops-syncing.ts";
 import { isJsonObject, type Json, type JsonObject } from "../../core/json/json.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { onlyStopsSyncing } from "../../kubernetes/gitops/argo-owners.ts";
 import type { Effect } from "./catalogue/controller.ts";
 import { effectsOf, isCustom } from "./catalogue/index.ts";
 import { fact, nameOf, type RiskFamily, sameJson } from "./fact.ts";

@@ -3,7 +3,6 @@
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { fieldManager } from "../../core/kube/kube.ts";
 import { matchesWildcard } from "../../core/text/glob.ts";
-import { fieldDifferences } from "../diff.ts";
 import { healsItself } from "./app.ts";
 
 /** The field that suspends an object, and its value while it does. */
@@ -57,18 +56,4 @@ export function parentUndoes(parent: JsonObject, child: JsonObject, { field, dur
       (rule) =>
         covers(rule, field) || (during !== null && listAt(rule, "managedFieldsManagers").includes(fieldManager)),
     );
-}
-
-/** Whether an update of an app or an ApplicationSet does nothing but keep it from deploying. */
-export function onlyStopsSyncing(before: JsonObject | null, after: JsonObject | null): boolean {
-  if (before === null || after === null) return false;
-  const stops: Readonly<Record<string, (value: Json | undefined) => boolean>> = {
-    operation: (value) => value === undefined,
-    "spec.suspend": (value) => value === true,
-    "spec.syncPolicy.automated": (value) => value === undefined,
-    "spec.syncPolicy.automated.enabled": (value) => value === false,
-  };
-  return fieldDifferences(before, after).every(({ path, before: was, after: is }) =>
-    /^spec\.ignoreApplicationDifferences(\[\d+\])?$/.test(path) ? was === undefined : stops[path]?.(is) === true,
-  );
 }

@@ -1,0 +1,18 @@
+// Recognises a change that only keeps a GitOps app from deploying.
+
+import type { Json, JsonObject } from "../core/json/json.ts";
+import { fieldDifferences } from "../kubernetes/diff.ts";
+
+/** A suspension of an app or an ApplicationSet, or the withdrawal of a sync, and nothing else. */
+export function onlyStopsSyncing(before: JsonObject | null, after: JsonObject | null): boolean {
+  if (before === null || after === null) return false;
+  const stops: Readonly<Record<string, (value: Json | undefined) => boolean>> = {
+    operation: (value) => value === undefined,
+    "spec.suspend": (value) => value === true,
+    "spec.syncPolicy.automated": (value) => value === undefined,
+    "spec.syncPolicy.automated.enabled": (value) => value === false,
+  };
+  return fieldDifferences(before, after).every(({ path, before: was, after: is }) =>
+    /^spec\.ignoreApplicationDifferences(\[\d+\])?$/.test(path) ? was === undefined : stops[path]?.(is) === true,
+  );
+}
