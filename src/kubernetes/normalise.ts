@@ -34,7 +34,17 @@ export function normalizeObject(object: JsonObject): JsonObject {
     normalized[key] =
       key === "metadata" && isJsonObject(value) ? normalizeMetadata(value, isOwnUid) : without(value, isOwnUid);
   }
-  return normalized;
+  return withoutRepeatedSources(normalized);
+}
+
+/** An operation of Argo CD that repeats the application's sources means the same without them. */
+function withoutRepeatedSources(object: JsonObject): JsonObject {
+  const sync = at(object, "operation", "sync");
+  if (object.kind !== "Application" || !isJsonObject(sync)) return object;
+  const isRepeated = (key: string, value: Json) =>
+    /^sources?$/.test(key) && canonicalJson(value) === canonicalJson(at(object, "spec", key) ?? null);
+  const kept = Object.entries(sync).filter(([key, value]) => !isRepeated(key, value));
+  return { ...object, operation: { ...mapAt(object, "operation"), sync: Object.fromEntries(kept) } };
 }
 
 /**

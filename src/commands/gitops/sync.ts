@@ -10,8 +10,10 @@ import { clusterOf } from "../../kubernetes/live/live.ts";
 import { appAccessRules, appParam, readApp, readLength } from "./apps/app-change.ts";
 import { checkSyncedSince, withBadRevision } from "./apps/argo-revisions.ts";
 import { argoDraft } from "./apps/argo-sync.ts";
+import { checkTerminable, terminationDraft } from "./apps/argo-terminate.ts";
 import { sourceAccessRules } from "./apps/flux-fetch.ts";
 import { fluxDraft, readFetch } from "./apps/flux-sync.ts";
+import { readSuspendable } from "./apps/suspension.ts";
 import { readWindows } from "./apps/windows.ts";
 
 export const sync = defineChange({
@@ -30,7 +32,11 @@ export const sync = defineChange({
   examples: ["sync website", "sync website --to 4f2a9c1 for 1h"],
   params: {
     target: appParam,
-    to: flag({ usage: "REVISION", summary: "Argo CD: a commit or a chart version" }),
+    to: flag({
+      usage: "REVISION",
+      summary: "Argo CD: a commit or a chart version; with several sources one for each, with commas",
+    }),
+    terminate: onOff("Argo CD: end the sync that is running instead"),
     for: withKeyword(
       "for",
       flagOf({ usage: "DURATION", summary: "Argo CD: also suspend the automatic sync for so long" }, readLength),
@@ -38,7 +44,7 @@ export const sync = defineChange({
     noFetch: onOff("Flux: apply the revision that it has last fetched"),
   },
   needs: ["clusters", "clock", "pastChanges"],
-  async observe({ clusters, clock, pastChanges }, { target, noFetch }, commandContext) {
+  async observe({ clusters, clock, pastChanges }, { target, noFetch, to, for: length }, commandContext) {
     const [app, cluster] = [await readApp(clusters, target), clusterOf(clusters, target.cluster)];
     if (isRefusal(app)) return app;
     if (isRefusal(cluster)) return cluster;
@@ -47,9 +53,12 @@ export const sync = defineChange({
     const windows = isArgo(app.object) ? await readWindows(cluster, app, when) : null;
     const fetch = await readFetch(cluster, app, { ...commandContext, noFetch });
     if (isRefusal(fetch)) return fetch;
-    return { app: { ...app, past: await pastChanges.of(fullName(app.ref)) }, windows, fetch };
+    const maySuspend = windows !== null && (to ?? length) !== undefined;
+    const suspendable = maySuspend ? await readSuspendable(cluster, app, await pastChanges.held()) : null;
+    return { app: { ...app, suspendable, past: await pastChanges.of(fullName(app.ref)) }, windows, fetch };
   },
   decide: ({ app, windows, fetch }, args, commandContext) => {
+    if (args.terminate) return checkTerminable(app, args) ?? terminationDraft(app, commandContext);
     if (windows !== null)
       return (
         checkSyncedSince(app, args.to, commandContext) ??
