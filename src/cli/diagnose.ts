@@ -35,5 +35,5 @@ export const diagnose: CliRun = async (argv, env) => {
   process.stdout.write(
     json.on ? `${JSON.stringify(diagnosisJson(seen), null, 2)}\n` : diagnosisLines(seen, "why" in parsed.typed),
   );
-  return seen.diagnosis.state === "well" ? 0 : 1;
+  return seen.diagnosis.causes.length === 0 ? 0 : 1;
 };

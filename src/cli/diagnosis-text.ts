@@ -54,7 +54,12 @@ export function diagnosisLines({ cluster, diagnosis }: DiagnosisResult, isWhole:
   const { target, state, since, causes, unaffected, unread } = diagnosis;
   const risks = risksToShow(diagnosis, isWhole);
   const what = `${cluster}${target === null ? "" : `: ${keyOf(target)}`}`;
-  const says = { failing: "failing", unsure: "perhaps failing", well: "well" }[state];
+  const says = {
+    failing: "failing",
+    unsure: "perhaps failing",
+    incomplete: "not fully checked: nothing is wrong in what was read",
+    well: "well",
+  }[state];
   const checks = checksOf(diagnosis, cluster).map((one) => `   For ${one.number}: ${one.question} /ops ${one.command}`);
   const lines = [
     `${what} is ${says}${since === null ? "" : ` since ${moment(since)}`}`,

@@ -67,9 +67,12 @@ const diagnosed = [
   ...rollouts,
   ...spark,
   ...secretSources,
-  ...apps,
+  ...owners,
   ...usage,
   log,
+  "scaledobjects.keda.sh",
+  "verticalpodautoscalers.autoscaling.k8s.io",
+  ...["gateways", "httproutes", "grpcroutes"].map((one) => `${one}.gateway.networking.k8s.io`),
   "storageclasses.storage.k8s.io",
   "ingressclasses.networking.k8s.io",
   "mutatingwebhookconfigurations.admissionregistration.k8s.io",
@@ -80,7 +83,7 @@ const diagnosed = [
 
 /** What a verb reads besides its targets, the kinds that it shows and those that it writes. */
 const further: Readonly<Record<string, readonly Resource[]>> = {
-  status: rollouts,
+  status: [...rollouts, ...jobs, ...spark],
   diagnose: diagnosed,
   get: usual,
   describe: usual,
@@ -107,7 +110,7 @@ const further: Readonly<Record<string, readonly Resource[]>> = {
   canary: mesh,
   backups,
   backup: backups,
-  checks: [...usual, ...backups, ...roles, ...secretSources, ...usage, ...apps, ...rollouts, ...spark, log],
+  checks: [...diagnosed, ...backups, ...roles],
   versions: [...rollouts, ...jobs],
   "helm status": rollouts,
   "access review start": roles,

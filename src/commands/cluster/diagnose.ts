@@ -59,7 +59,7 @@ export const diagnose = defineRead({
     runDiagnosis({ ...ports, clusters: await withoutDeniedLogs(ports, target, person) }, target, person.zone),
   answer: ({ cluster, diagnosis, pictures, symptoms, pages }, { why }) => {
     const said = render(diagnosis, { cluster, isWhole: why });
-    const cause = diagnosis.state === "well" ? null : (diagnosis.causes[0]?.says ?? null);
+    const cause = diagnosis.causes[0]?.says ?? null;
     const gist = { cause, since: diagnosis.since, symptoms };
     return { ...said, gist, parts: [...said.parts, ...linksTo(pages)], attachments: pictures.map(plotOf) };
   },
@@ -84,7 +84,7 @@ export async function runDiagnosis(
   const changes = await usedChanges(cluster, clock, read);
   await yieldToEventLoop();
   const diagnosis = judge({ ...read, changes, signals: told.signals, unread: [...read.unread, ...told.unread] });
-  const shown = diagnosis.state === "well" ? [] : told.signals.flatMap(({ picture }) => picture ?? []);
+  const shown = diagnosis.causes.length === 0 ? [] : told.signals.flatMap(({ picture }) => picture ?? []);
   const pictures = shown.slice(0, 1).map((one) => ({ ...one, moments: [...one.moments, ...momentsIn(read, one)] }));
   const pages = pagesAbout(systems, target, { cluster: name, since: diagnosis.since, at: diagnosis.at });
   const symptoms = told.signals.filter(({ kind }) => kind === "symptom").map(({ says }) => says);

@@ -1,7 +1,7 @@
 // Finds the pods, endpoints and workloads behind a Service or an Ingress.
 
 import { memoizeWeak } from "../../core/async/memoize.ts";
-import { at, type Json, listAt } from "../../core/json/json.ts";
+import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { type Named, nameOf } from "./named.ts";
 import { isWanted } from "./pod-groups.ts";
@@ -25,8 +25,12 @@ const podsByLabel = memoizeWeak((world: World): ReadonlyMap<string, readonly Kub
 export const podsBehind = (world: World, service: KubeObject): readonly KubeObject[] =>
   (podsByLabel(world).get(soughtLabel(service)) ?? []).filter((pod) => selects(service, labelsOf(pod)));
 
+const workloadsByNamespace = memoizeWeak((world: World) =>
+  Map.groupBy(["Deployment", "StatefulSet", "DaemonSet"].flatMap(world.all), (one) => nameOf(one).namespace),
+);
+
 export const workloadsIn = (world: World, beside: KubeObject): readonly KubeObject[] =>
-  ["Deployment", "StatefulSet", "DaemonSet"].flatMap(world.all).filter((one) => inSameNamespace(one, beside));
+  workloadsByNamespace(world).get(nameOf(beside).namespace) ?? [];
 
 const slicesByService = memoizeWeak((world: World) =>
   Map.groupBy(
@@ -60,12 +64,7 @@ export function reachedBy(world: World, ingress: KubeObject, names = backendsOf(
   const services = names
     .map((name) => world.get({ kind: "Service", namespace, name }))
     .filter((one) => one !== undefined);
-  const workloads = services.flatMap((service) => [
-    ...podsBehind(world, service).map((pod) => nameOf(world.workload(pod))),
-    ...workloadsIn(world, service)
-      .filter((one) => selects(service, templateLabels(one)))
-      .map(nameOf),
-  ]);
+  const workloads = services.flatMap((service) => workloadsBehind(world, service)).map(nameOf);
   const unique = new Map(workloads.map((one) => [`${one.kind} ${one.name}`, one]));
   return [nameOf(ingress), ...[...unique.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1))];
 }
@@ -74,3 +73,30 @@ export const portsIn = (pod: KubeObject): readonly Json[] =>
   [...listAt(pod, "spec", "containers"), ...listAt(pod, "spec", "initContainers")].flatMap((one) =>
     listAt(one, "ports"),
   );
+
+export interface Port {
+  /** 0 for a name that no container has. */
+  readonly number: number;
+  readonly name: string;
+  readonly protocol: string;
+}
+
+export const protocolOf = (port: Json | undefined): string => textAt(port, "protocol") || "TCP";
+
+/** The number and the name under which a container listens to a service's port. */
+export function targetOf(pod: KubeObject, port: Json): Port {
+  const target = at(port, "targetPort") ?? at(port, "port");
+  const declared = portsIn(pod).find((one) => [at(one, "name"), at(one, "containerPort")].includes(target));
+  const number = typeof target === "number" ? target : numberAt(declared, 0, "containerPort");
+  return { number, name: textAt(declared, "name"), protocol: protocolOf(port) };
+}
+
+/** The ingresses and routes that lead to a service. */
+export const entrancesOf = (world: World, service: KubeObject): readonly Named[] =>
+  world.dependents(nameOf(service)).filter(({ kind }) => kind === "Ingress" || kind.endsWith("Route"));
+
+/** The workloads that a service leads to, by their pods or their templates. */
+export function workloadsBehind(world: World, service: KubeObject): readonly KubeObject[] {
+  const meant = workloadsIn(world, service).filter((one) => selects(service, templateLabels(one)));
+  return [...new Set([...podsBehind(world, service).map(world.workload), ...meant])];
+}

@@ -11,12 +11,15 @@ import { type Ranked, ranked, reachOf } from "./rank.ts";
 import { isAbout } from "./target.ts";
 import { earliest } from "./times.ts";
 import { unaffected } from "./unaffected.ts";
+import { withUpstream } from "./upstream.ts";
 import { withChanges } from "./used-changes.ts";
 import { type World, worldOf } from "./world.ts";
 
 export interface Diagnosis extends Pick<Facts, "at" | "target" | "unread"> {
-  /** `unsure`: something fails, and no single cause is proven. */
-  readonly state: "failing" | "unsure" | "well";
+  /** `unsure`: something fails, and no single cause is proven. `incomplete`: nothing was found, but not all was read. */
+  readonly state: "failing" | "unsure" | "incomplete" | "well";
+  /** Those of `unread` that tell where the gathering stopped by design. */
+  readonly stopped: readonly string[];
   readonly since: number | null;
   /** The likeliest first. */
   readonly causes: readonly Ranked[];
@@ -45,7 +48,7 @@ export function diagnose(facts: Facts, causes = known): Diagnosis {
   );
   // Findings that are unrelated to the target are dropped, however severe.
   const isRelevant = (one: Finding): boolean => isAbout(world, { ...one, reach: reachOf(world, one) });
-  const about = ranked(world, found)
+  const about = withUpstream(world, ranked(world, found))
     .map((one) => ({ ...one, explains: one.explains.filter(isRelevant), isRisk: one.isRisk || isSilenced(facts, one) }))
     .filter((one) => isRelevant(one) || one.explains.length > 0);
   const roots = about.filter(({ isRisk }) => !isRisk);
@@ -56,7 +59,8 @@ export function diagnose(facts: Facts, causes = known): Diagnosis {
     at: facts.at,
     target: facts.target,
     unread: facts.unread,
-    state: first === undefined ? "well" : isSure ? "failing" : "unsure",
+    stopped: facts.stopped ?? [],
+    state: first === undefined ? (facts.unread.length > 0 ? "incomplete" : "well") : isSure ? "failing" : "unsure",
     since: first === undefined ? null : earliest([first, ...first.explains].map(({ since }) => since)),
     causes: roots,
     risks: about.filter(({ isRisk }) => isRisk).toSorted((a, b) => b.weight - a.weight),

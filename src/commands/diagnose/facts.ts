@@ -22,13 +22,22 @@ export interface Facts {
   readonly changes?: readonly UsedChange[];
   /** What could not be read, each as a short sentence. */
   readonly unread: readonly string[];
+  /** Those of `unread` that tell where the gathering stopped by design, and not by a failure. */
+  readonly stopped?: readonly string[];
+  /** The lists that were read to their end, by `listKey`. Only these show that something does not exist. */
+  readonly listed?: readonly string[];
 }
+
+export const listKey = (kind: string, namespace: string | null, fieldSelector = ""): string =>
+  `${kind} ${namespace ?? "*"} ${fieldSelector}`;
 
 /** A Helm release whose newest revision failed, or has been pending for long. */
 export interface HelmRelease {
   readonly namespace: string;
   readonly name: string;
   readonly revision: number;
+  /** Helm refuses the next upgrade. */
+  readonly isPending?: true;
 }
 
 export interface Neighbour {

@@ -15,7 +15,7 @@ const maxNames = 3;
 export function unaffected(
   world: World,
   neighbours: readonly Neighbour[],
-  found: readonly Pick<Finding, "object" | "harmed">[],
+  found: readonly Pick<Finding, "cause" | "object" | "harmed">[],
 ): readonly string[] {
   const touched = new Set(found.flatMap(({ object, harmed }) => [object, ...harmed]).map(keyOf));
   const well = neighbours
@@ -31,7 +31,12 @@ export function unaffected(
     ...(nodes.length > 0 && nodes.every((node) => isWellNode(node) && !touched.has(keyOf(nameOf(node))))
       ? ["nodes"]
       : []),
-    ...(quotas.length > 0 && quotas.map(fullest).every(({ name, share }) => name !== "" && share < 1) ? ["quota"] : []),
+    // A quota also refuses a pod that is larger than what is left of it.
+    ...(quotas.length > 0 &&
+    !found.some(({ cause }) => cause.includes("quota")) &&
+    quotas.map(fullest).every(({ name, share }) => name !== "" && share < 1)
+      ? ["quota"]
+      : []),
   ];
 }
 

@@ -1,12 +1,13 @@
 // Indexes the facts of a diagnosis: objects by name and kind, with their owners, dependents, events and logs.
 
 import { memoizeWeak } from "../../core/async/memoize.ts";
-import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { selectorMatches } from "../../kubernetes/selector.ts";
 import { isAwaited, waitingInit } from "./awaited.ts";
+import { isRoute, servedBy } from "./custom/references.ts";
 import { reportsOwnState } from "./custom.ts";
-import type { Certificate, Facts } from "./facts.ts";
+import { type Certificate, type Facts, listKey } from "./facts.ts";
 import { identityOf, keyOf, type Named, nameOf } from "./named.ts";
 import { needsOf } from "./needs.ts";
 import { momentAt } from "./times.ts";
@@ -19,6 +20,8 @@ export interface World extends Pick<Facts, "at" | "target" | "helmReleases" | "s
   get(named: Named): KubeObject | undefined;
   /** True if it was looked up and does not exist; false if it was not looked up. */
   isAbsent(named: Named): boolean;
+  /** True if all objects of the kind in the namespace, or with these fields, were read. */
+  isListed(kind: string, namespace: string | null, fieldSelector?: string): boolean;
   /** Kubernetes events about it, newest first. */
   events(about: Named): readonly KubeObject[];
   /** The last lines of a container; "" where none were read. */
@@ -31,7 +34,7 @@ export interface World extends Pick<Facts, "at" | "target" | "helmReleases" | "s
   workload(object: KubeObject): KubeObject;
   pods(workload: KubeObject): readonly KubeObject[];
   /**
-   * What directly depends on it: a pod's controller, the services that lead to a pod or workload, a service's ingresses, the pods that
+   * What directly depends on it: a pod's controller, the services that lead to a pod or workload, a service's ingresses and routes, the pods that
    * wait for a Job, and who needs a ConfigMap, Secret or volume.
    */
   dependents(named: Named): readonly Named[];
@@ -46,6 +49,8 @@ export function worldOf(facts: Facts): World {
   const byKey = new Map(sorted.map((object) => [keyOf(nameOf(object)), object]));
   const byKind = Map.groupBy(sorted, (object) => textAt(object, "kind"));
   const gone = new Set(absent.map(keyOf));
+  const listed = new Set(facts.listed);
+  const custom = sorted.filter(reportsOwnState);
   const said = new Map(logs.map(({ pod, container, text }) => [`${keyOf(pod)} ${container}`, text]));
   const told = Map.groupBy(byKind.get("Event") ?? [], (event) => keyOf(involvedIn(event)));
   for (const events of told.values()) events.sort((a, b) => lastSeen(b) - lastSeen(a));
@@ -71,16 +76,18 @@ export function worldOf(facts: Facts): World {
     return top;
   };
   const podsOf = lazy(() => Map.groupBy(all("Pod"), (pod) => keyOf(nameOf(workload(pod)))));
-  const dependents = lazy(() => dependentsOf({ all, controller }));
+  const dependents = lazy(() => dependentsOf({ all, controller, custom }));
   return {
     at: now,
     target,
     helmReleases,
     signals: signals.toSorted((a, b) => compare(a.says, b.says)),
     all,
-    custom: sorted.filter(reportsOwnState),
+    custom,
     get: (named) => byKey.get(keyOf(named)),
     isAbsent: (named) => gone.has(keyOf(named)) && !byKey.has(keyOf(named)),
+    isListed: (kind, namespace, fieldSelector) =>
+      [null, namespace].some((place) => ["", fieldSelector].some((fields) => listed.has(listKey(kind, place, fields)))),
     events: (about) => told.get(keyOf(about)) ?? [],
     log: (pod, container) => said.get(`${keyOf(nameOf(pod))} ${container}`) ?? "",
     certificate: (secret) => certificates.find((one) => keyOf(one.secret) === keyOf(secret)),
@@ -91,14 +98,18 @@ export function worldOf(facts: Facts): World {
   };
 }
 
-function dependentsOf({ all, controller }: Pick<World, "all" | "controller">): ReadonlyMap<string, readonly Named[]> {
+function dependentsOf({
+  all,
+  controller,
+  custom,
+}: Pick<World, "all" | "controller" | "custom">): ReadonlyMap<string, readonly Named[]> {
   const found = new Map<string, Named[]>();
   const add = (on: Named, dependent: Named): void => {
     const known = found.get(keyOf(on));
     if (known === undefined) found.set(keyOf(on), [dependent]);
     else known.push(dependent);
   };
-  for (const kind of ["Pod", "ReplicaSet", "Job"])
+  for (const kind of ["Pod", "ReplicaSet", "Job", "Deployment", "StatefulSet", "DaemonSet"])
     for (const object of all(kind)) {
       const above = controller(object);
       if (above !== undefined) add(nameOf(object), nameOf(above));
@@ -122,6 +133,7 @@ function dependentsOf({ all, controller }: Pick<World, "all" | "controller">): R
     for (const tls of listAt(ingress, "spec", "tls"))
       add({ kind: "Secret", namespace, name: textAt(tls, "secretName") }, nameOf(ingress));
   }
+  for (const route of custom.filter(isRoute)) for (const service of servedBy(route)) add(service, nameOf(route));
   return found;
 }
 
@@ -149,11 +161,21 @@ export const soughtLabel = (service: KubeObject): string =>
 /** Names of the services that an ingress leads to. */
 export function backendsOf(ingress: KubeObject): readonly string[] {
   const paths = listAt(ingress, "spec", "rules").flatMap((rule) => listAt(rule, "http", "paths"));
-  const names = [
-    textAt(ingress, "spec", "defaultBackend", "service", "name"),
-    ...paths.map((path) => textAt(path, "backend", "service", "name")),
-  ];
+  const names = [at(ingress, "spec", "defaultBackend"), ...paths.map((path) => at(path, "backend"))].flatMap(
+    (backend) => actionOf(ingress, backend) ?? textAt(backend, "service", "name"),
+  );
   return [...new Set(names.filter((name) => name !== ""))];
+}
+
+/**
+ * With the port `use-annotation`, a backend names an action of the AWS Load Balancer Controller, and no Service.
+ * Returns the services that the action forwards to; null for any other backend.
+ */
+export function actionOf(ingress: KubeObject, backend: Json | undefined): readonly string[] | null {
+  if (textAt(backend, "service", "port", "name") !== "use-annotation") return null;
+  const key = `alb.ingress.kubernetes.io/actions.${textAt(backend, "service", "name")}`;
+  const action = textAt(ingress, "metadata", "annotations", key);
+  return [...action.matchAll(/"serviceName"\s*:\s*"([a-z0-9-]+)"/gi)].map(([, name = ""]) => name);
 }
 
 const involvedIn = (event: KubeObject): Named => {

@@ -4,9 +4,11 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";
 import { conditionIn } from "../conditions.ts";
 import type { Next } from "../finding.ts";
-import { type Named, nameOf } from "../named.ts";
+import { keyOf, type Named, nameOf } from "../named.ts";
 import type { World } from "../world.ts";
 import { scaledBy } from "./autoscaler.ts";
+import { servicePorts } from "./service-ports.ts";
+import { serviceSelectsNothing } from "./service-selects-nothing.ts";
 
 export const apiUnavailable: Cause = {
   slug: "api-unavailable",
@@ -27,15 +29,21 @@ export const apiUnavailable: Cause = {
         {
           object: nameOf(api),
           since: available.since,
-          harmed: harmedBy(world, group),
+          harmed: [...harmedBy(world, group), ...(service === null || isOwnTrouble(world, service) ? [] : [service])],
           next,
           says: `The API ${group} does not answer${service === null ? "" : `: its server is ${service.namespace}/${service.name}`}`,
-          // The finding is certain, but user-facing services may still work.
-          evidence: [{ says: `${available.reason}: ${available.message}`, weight: 65 }],
+          // The finding is certain, but user-facing services may still work, so their causes rank higher.
+          evidence: [{ says: `${available.reason}: ${available.message}`, weight: 70 }],
         },
       ];
     }),
 };
+
+/** A service that does not reach its workload has a cause of its own, which this one must not hide. */
+function isOwnTrouble(world: World, named: Named): boolean {
+  const causes = [serviceSelectsNothing, ...servicePorts];
+  return causes.some(({ find }) => find(world).some(({ object }) => keyOf(object) === keyOf(named)));
+}
 
 function serviceOf(api: KubeObject): Named | null {
   const [namespace, name] = [textAt(api, "spec", "service", "namespace"), textAt(api, "spec", "service", "name")];

@@ -1,11 +1,13 @@
 // Finds autoscalers that can't do their work. One at its minimum, or on a workload scaled to 0, is healthy.
 import { listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { nearest } from "../../../core/text/nearest.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { quantity } from "../../../kubernetes/quantity.ts";
+import { workloadsIn } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { conditionIn } from "../conditions.ts";
-import { type Named, nameOf } from "../named.ts";
+import { keyOf, type Named, nameOf } from "../named.ts";
 import type { World } from "../world.ts";
 
 /** Metrics of new pods take some minutes. */
@@ -47,7 +49,7 @@ const blind: Cause = {
       return [
         {
           ...onScaled(autoscaler, active.since),
-          says: "Its autoscaler gets no metrics, so the number of pods stays as it is",
+          says: `${active.reason === "AmbiguousSelector" ? "Several autoscalers control its pods" : "Its autoscaler gets no metrics"}, so the number of pods stays as it is`,
           evidence: [{ says: active.message, weight: 55 }],
           next: [{ kind: "run", label: "Usage", verb: "top", on: scaledBy(autoscaler) }],
         },
@@ -126,7 +128,7 @@ const targetMissing: Cause = {
   find: (world) =>
     world.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
       const able = conditionIn(autoscaler, "AbleToScale");
-      if (able?.isFalse !== true || able.reason !== "FailedGetScale" || !/not found/.test(able.message)) return [];
+      if (able?.isFalse !== true || !isLeftOver(world, autoscaler, able.message)) return [];
       const { kind, name } = scaledBy(autoscaler);
       return [
         {
@@ -141,7 +143,63 @@ const targetMissing: Cause = {
     }),
 };
 
-export const autoscalerCauses: readonly Cause[] = [blind, needsRequests, atMaximum, targetMissing];
+/** A workload without an autoscaler whose name is that of this one, or close to that of its target. */
+function meantBy(world: World, autoscaler: KubeObject): Named | undefined {
+  const scaled = new Set(world.all("HorizontalPodAutoscaler").map((one) => keyOf(scaledBy(one))));
+  return [...workloadsIn(world, autoscaler), ...world.all("Rollout")]
+    .map(nameOf)
+    .filter(
+      (one) => one.namespace === nameOf(autoscaler).namespace && one.kind !== "DaemonSet" && !scaled.has(keyOf(one)),
+    )
+    .find(
+      ({ name }) =>
+        name === nameOf(autoscaler).name ||
+        name === scaledBy(autoscaler).name ||
+        nearest(scaledBy(autoscaler).name, [name]).length > 0,
+    );
+}
+
+const isLeftOver = (world: World, autoscaler: KubeObject, said: string): boolean =>
+  /not found/.test(said) && meantBy(world, autoscaler) === undefined;
+
+const unable: Cause = {
+  slug: "autoscaler-cannot-scale",
+  layer: "workload",
+  comesFrom: ["control plane"],
+  means: "An autoscaler can't read or set the replicas of its workload, for example because it names it wrongly.",
+  shownBy: "The autoscaler's condition AbleToScale, and a workload of nearly that name.",
+  fix: "Correct its scaleTargetRef.",
+  find: (world) =>
+    world.all("HorizontalPodAutoscaler").flatMap((autoscaler) => {
+      const able = conditionIn(autoscaler, "AbleToScale");
+      // A conflict with another write is over at the next try.
+      if (
+        able?.isFalse !== true ||
+        isLeftOver(world, autoscaler, able.message) ||
+        /has been modified/.test(able.message)
+      )
+        return [];
+      const [on, named] = [nameOf(autoscaler), scaledBy(autoscaler)];
+      const meant = world.get(named) === undefined ? meantBy(world, autoscaler) : undefined;
+      return [
+        {
+          object: on,
+          since: able.since,
+          harmed: [meant ?? named],
+          says: `The autoscaler ${on.name} can't scale the ${named.kind} ${named.name}`,
+          evidence: [{ says: able.message, weight: 70 }],
+          next: [
+            {
+              kind: "edit",
+              says: `Check its scaleTargetRef.${meant === undefined ? "" : ` There is a ${meant.kind} ${meant.name}.`}`,
+            },
+          ],
+        },
+      ];
+    }),
+};
+
+export const autoscalerCauses: readonly Cause[] = [blind, needsRequests, atMaximum, unable, targetMissing];
 
 /** The metric that is furthest above its target; null where all are within the autoscaler's tolerance of 10 %. */
 function loadOf(autoscaler: KubeObject) {

@@ -1,15 +1,16 @@
-// Finds degraded Argo Rollouts, and custom resources whose operator reports that they are not ready.
+// Finds degraded Argo Rollouts, and custom resources whose operator reports that they fail.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { minuteMs } from "../../../core/time/duration.ts";
 import { analysisLines, rolloutHash, rolloutRevision, rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { conditionIn } from "../conditions.ts";
-import { isArgoRollout, isOutdated, isUnready } from "../custom.ts";
+import { conditionIn, isTrue } from "../conditions.ts";
+import { type Failing, failingResources, ownedBy, servedWith } from "../custom/harm.ts";
+import { gatewayGroup, steeredBy } from "../custom/references.ts";
+import { isArgoRollout } from "../custom.ts";
 import type { Next } from "../finding.ts";
 import { keyOf, nameOf } from "../named.ts";
-import { momentAt } from "../times.ts";
+import { earliest, momentAt } from "../times.ts";
 import type { World } from "../world.ts";
 import { deliveryCauses } from "./delivery.ts";
 
@@ -54,41 +55,94 @@ function recoverySteps(world: World, rollout: KubeObject): readonly Next[] {
   return to > 0 ? [{ kind: "run", label: `Go back to ${to}`, verb: "undo", on, flags: `--to ${to}` }] : [];
 }
 
-/** Operators need some minutes to create or change what they manage. */
-const usualMs = 10 * minuteMs;
+type Role = "steers" | "routes" | "other";
+
+function roleOf(object: KubeObject): Role {
+  if (textAt(object, "apiVersion").startsWith(`${gatewayGroup}/`)) return "routes";
+  return steeredBy(object).length > 0 ? "steers" : "other";
+}
+
+const findings =
+  (isWanted: (failing: Failing) => boolean): Cause["find"] =>
+  (world) => {
+    const wanted = failingResources(world).filter(isWanted);
+    const known = new Set(
+      (wanted.length === 0 ? [] : deliveryCauses).flatMap(({ find }) => find(world)).map(({ object }) => keyOf(object)),
+    );
+    return wanted
+      .filter(({ object }) => !known.has(keyOf(nameOf(object))))
+      .map(({ object, failures, isLasting }) => {
+        const [on, [first]] = [nameOf(object), failures];
+        const [steered] = steeredBy(object);
+        const what =
+          first?.what === "Ready is False" ? `is not ready${isLasting ? "" : " yet"}` : `fails: ${first?.what}`;
+        // It may still serve, with its last good state.
+        const weight = !isLasting ? 40 : isTrue(object, "Ready") ? 60 : 75;
+        return {
+          object: on,
+          since: earliest(failures.map(({ since }) => since)),
+          harmed: [on, ...ownedBy(world, object), ...servedWith(world, object)],
+          says: `${on.kind} ${on.name}${steered === undefined ? "" : `, which controls ${steered.name},`} ${what}`,
+          evidence: failures.slice(0, 3).map(({ what: told, said }, index) => ({
+            says: brief(
+              index === 0 && said !== "" ? said : `Its status says: ${told}${said === "" ? "" : `: ${said}`}`,
+              300,
+            ),
+            weight: index === 0 ? weight : 0,
+          })),
+          next: [
+            { kind: "run" as const, label: "Describe", verb: "describe", on },
+            { kind: "run" as const, label: "Events", verb: "events", on },
+          ],
+        };
+      });
+  };
+
+const inRole = (role: Role) =>
+  findings(({ object, isLasting, isAsked }) => (isLasting || isAsked) && roleOf(object) === role);
+
+const shownBy =
+  "A failing condition or phase in its status: an error for 2 minutes, any other for 10. A shorter time is a hint, if you ask about the object.";
 
 const notReady: Cause = {
   slug: "custom-resource-not-ready",
   layer: "workload",
-  means: "An operator says that its object is not ready, and the object is neither suspended nor finished.",
-  shownBy: "The object's condition Ready, false for 10 minutes. A shorter time is a hint, if you ask about the object.",
+  means: "An operator says that its object fails, and the object is neither suspended nor finished.",
+  shownBy,
   fix: "Read the operator's message and the object's events.",
-  find: (world) => {
-    const known = new Set(deliveryCauses.flatMap(({ find }) => find(world)).map(({ object }) => keyOf(object)));
-    return world.custom.filter(isUnready).flatMap((object) => {
-      const [on, ready] = [nameOf(object), conditionIn(object, "Ready")];
-      if (ready === null || known.has(keyOf(on))) return [];
-      const from = ready.since ?? momentAt(object, "metadata", "creationTimestamp") ?? world.at;
-      const isLasting = world.at - from >= usualMs && !isOutdated(object);
-      const isAsked = world.target !== null && keyOf(world.target) === keyOf(on);
-      // These harm nobody while their Secret is valid, and their own causes report when it is not.
-      if (!isAsked && (!isLasting || ["Certificate", "ExternalSecret"].includes(on.kind))) return [];
-      const said = [ready.reason, ready.message].filter((text) => text !== "").join(": ");
-      return [
-        {
-          object: on,
-          since: ready.since,
-          harmed: [on],
-          says: `${on.kind} ${on.name} is not ready${isLasting ? "" : " yet"}`,
-          evidence: [{ says: brief(said || "Its condition Ready is false.", 300), weight: isLasting ? 75 : 40 }],
-          next: [
-            { kind: "run", label: "Describe", verb: "describe", on },
-            { kind: "run", label: "Events", verb: "events", on },
-          ],
-        },
-      ];
-    });
-  },
+  find: inRole("other"),
 };
 
-export const customCauses: readonly Cause[] = [degraded, notReady];
+const steeringFails: Cause = {
+  slug: "workload-controller-fails",
+  layer: "rollout",
+  comesFrom: ["control plane"],
+  means:
+    "An object that scales, resizes or releases a workload fails, such as KEDA's ScaledObject or a VerticalPodAutoscaler.",
+  shownBy,
+  fix: "Read the operator's message. It would undo a change of the workload by hand.",
+  find: inRole("steers"),
+};
+
+const notServed: Cause = {
+  slug: "route-not-served",
+  layer: "network",
+  comesFrom: ["delivery"],
+  means:
+    "A Gateway, one of its listeners or a route is not accepted, not programmed, or names what its controller can't use.",
+  shownBy,
+  fix: "Read the controller's message.",
+  find: inRole("routes"),
+};
+
+const settling: Cause = {
+  slug: "custom-resource-settling",
+  layer: "workload",
+  isRisk: true,
+  means: "An operator says that its object does not work yet. It may still be busy with it.",
+  shownBy: "A failing condition or phase that is only some minutes old, or about an earlier spec.",
+  fix: "Ask again in some minutes.",
+  find: findings(({ isLasting, isAsked }) => !isLasting && !isAsked),
+};
+
+export const customCauses: readonly Cause[] = [degraded, notReady, steeringFails, notServed, settling];

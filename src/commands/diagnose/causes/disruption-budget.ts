@@ -31,16 +31,16 @@ const drainBlocked: Cause = {
   find: (world) =>
     world.all("Node").flatMap((node) => {
       const { name } = nameOf(node);
-      // All pods of a node are read only when the node is the target.
-      const isAsked = world.target?.kind === "Node" && world.target.name === name;
-      if (at(node, "spec", "unschedulable") !== true || !isAsked) return [];
+      const isKnown = isAsked(world, name) || world.isListed("Pod", null, `spec.nodeName=${name}`);
+      if (at(node, "spec", "unschedulable") !== true || !isKnown) return [];
       const left = world.all("Pod").filter((pod) => textAt(pod, "spec", "nodeName") === name && isDrained(pod));
-      const budgets = world.all("PodDisruptionBudget").filter(allowsNone);
+      const budgets = world.all("PodDisruptionBudget");
       // If other pods remain too, nobody is draining the node: it is only cordoned.
-      if (left.some((pod) => !budgets.some((budget) => covers(budget, pod)))) return [];
+      if (left.some((pod) => holds(budgets, pod).length === 0)) return [];
       return budgets.flatMap((budget) => {
-        const held = left.find((pod) => covers(budget, pod));
+        const held = left.find((pod) => holds(budgets, pod)[0] === budget);
         if (held === undefined) return [];
+        const all = holds(budgets, held).map((one) => nameOf(one).name);
         const workload = nameOf(world.workload(held));
         return [
           {
@@ -48,14 +48,30 @@ const drainBlocked: Cause = {
             since: conditionIn(budget, "DisruptionAllowed")?.since ?? null,
             // Its pods run; it is the node that can't be emptied.
             harmed: [nameOf(node)],
-            says: `It can't be drained: the disruption budget of ${workload.namespace}/${workload.name} allows no eviction`,
-            evidence: [{ says: numbers(budget), weight: 80 }],
+            says: `${name} can't be drained: the disruption budget of ${workload.namespace}/${workload.name} allows no eviction`,
+            evidence: [
+              {
+                says:
+                  all.length > 1
+                    ? `Kubernetes evicts no pod that has several budgets: ${all.join(", ")}.`
+                    : numbers(budget),
+                weight: 80,
+              },
+            ],
             next: [{ kind: "run" as const, label: "Diagnose it", verb: "diagnose", on: workload }],
           },
         ];
       });
     }),
 };
+
+const isAsked = ({ target }: World, node: string): boolean => target?.kind === "Node" && target.name === node;
+
+/** The budgets that keep a pod from being evicted. */
+export function holds(budgets: readonly KubeObject[], pod: KubeObject): readonly KubeObject[] {
+  const covering = budgets.filter((budget) => covers(budget, pod));
+  return covering.length > 1 ? covering : covering.filter(allowsNone);
+}
 
 /** A drain leaves the pods of DaemonSets and those that the kubelet runs by itself. */
 const isDrained = (pod: KubeObject): boolean =>

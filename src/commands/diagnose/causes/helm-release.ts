@@ -3,32 +3,56 @@ import { textAt } from "../../../core/json/json.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
 
-export const helmRelease: Cause = {
+const unfinished =
+  (isPending: boolean): Cause["find"] =>
+  (world) =>
+    world.helmReleases
+      .filter((one) => (one.isPending === true) === isPending)
+      .map(({ namespace, name, revision }) => {
+        const isFirst = revision <= 1;
+        const paste = isFirst
+          ? `helm uninstall ${name} --namespace ${namespace}`
+          : `helm rollback ${name} --namespace ${namespace}`;
+        return {
+          object: { kind: "Secret", namespace, name: `sh.helm.release.v1.${name}.v${revision}` },
+          since: null,
+          harmed: ["Deployment", "StatefulSet", "DaemonSet"]
+            .flatMap(world.all)
+            .filter(
+              (one) =>
+                nameOf(one).namespace === namespace &&
+                textAt(one, "metadata", "annotations", releaseAnnotation) === name,
+            )
+            .map(nameOf),
+          says: `Helm's ${isFirst ? "install" : "last upgrade"} of ${name} did not finish`,
+          evidence: [
+            { says: `Revision ${revision} of ${name} ${isPending ? "is still pending" : "has failed"}.`, weight: 55 },
+          ],
+          next: [{ kind: "edit" as const, says: isFirst ? "To start anew:" : "To go back to the one before:", paste }],
+        };
+      });
+
+const failed: Cause = {
   slug: "helm-release-unfinished",
   layer: "delivery",
   isRisk: true,
-  means:
-    "The last install or upgrade by Helm failed or was broken off. Helm may refuse the next one: “another operation is in progress”.",
+  means: "The last install or upgrade by Helm failed, so some of the release's objects may be of the revision before.",
   shownBy: "The status that Helm keeps on the release's newest Secret.",
   fix: "Roll the release back with Helm, or upgrade it again.",
-  find: (world) =>
-    world.helmReleases.map(({ namespace, name, revision }) => {
-      const isFirst = revision <= 1;
-      const paste = isFirst
-        ? `helm uninstall ${name} --namespace ${namespace}`
-        : `helm rollback ${name} --namespace ${namespace}`;
-      return {
-        object: { kind: "Secret", namespace, name: `sh.helm.release.v1.${name}.v${revision}` },
-        since: null,
-        harmed: ["Deployment", "StatefulSet", "DaemonSet"]
-          .flatMap(world.all)
-          .filter((one) => textAt(one, "metadata", "annotations", releaseAnnotation) === name)
-          .map(nameOf),
-        says: `Helm's ${isFirst ? "install" : "last upgrade"} of ${name} did not finish`,
-        evidence: [{ says: `Revision ${revision} of ${name} has failed or is still pending.`, weight: 55 }],
-        next: [{ kind: "edit", says: isFirst ? "To start anew:" : "To go back to the one before:", paste }],
-      };
-    }),
+  find: unfinished(false),
 };
+
+const stuck: Cause = {
+  slug: "helm-release-stuck",
+  // It explains nothing that fails in the pods, and stays when that is fixed.
+  layer: "signal",
+  comesFrom: [],
+  means: "An install or upgrade by Helm was broken off. Helm refuses the next one: “another operation is in progress”.",
+  shownBy: "A pending status, for 10 minutes or more, on the release's newest Secret.",
+  fix: "Roll the release back with Helm.",
+  find: unfinished(true),
+};
+
+export const helmCauses: readonly Cause[] = [failed, stuck];
 
 export const releaseAnnotation = "meta.helm.sh/release-name";

@@ -2,6 +2,7 @@
 import type { Cause } from "../cause.ts";
 import { apiUnavailable } from "./api-unavailable.ts";
 import { autoscalerCauses } from "./autoscaler.ts";
+import { callFails } from "./callee.ts";
 import { cannotRun } from "./cannot-run.ts";
 import { certificateCauses } from "./certificate.ts";
 import { claims } from "./claims.ts";
@@ -11,7 +12,7 @@ import { deliveryCauses } from "./delivery.ts";
 import { budgetCauses } from "./disruption-budget.ts";
 import { dnsDown } from "./dns-down.ts";
 import { failedPods } from "./failed-pods.ts";
-import { helmRelease } from "./helm-release.ts";
+import { helmCauses } from "./helm-release.ts";
 import { imageCauses } from "./image.ts";
 import { ingressCauses } from "./ingress.ts";
 import { jobs } from "./jobs.ts";
@@ -29,6 +30,7 @@ import { readiness } from "./readiness.ts";
 import { refusedPods } from "./refused-pods.ts";
 import { risks } from "./risks.ts";
 import { rolloutCauses } from "./rollout.ts";
+import { routeTargetMissing } from "./routes.ts";
 import { servicePorts } from "./service-ports.ts";
 import { serviceSelectsNothing } from "./service-selects-nothing.ts";
 import { unreachableServices } from "./service-unreachable.ts";
@@ -42,12 +44,12 @@ import { throttlingCauses } from "./throttled.ts";
 import { unschedulable } from "./unschedulable.ts";
 import { versionSkew } from "./version-skew.ts";
 import { volumes } from "./volumes.ts";
-import { webhookFails } from "./webhook-fails.ts";
+import { webhookCauses } from "./webhook-fails.ts";
 
 export const causes: readonly Cause[] = [
   ...nodes,
   versionSkew,
-  webhookFails,
+  ...webhookCauses,
   apiUnavailable,
   dnsDown,
   namespaceHangs,
@@ -80,12 +82,14 @@ export const causes: readonly Cause[] = [
   ...autoscalerCauses,
   ...budgetCauses,
   ...policyCauses,
+  callFails,
   serviceSelectsNothing,
   ...servicePorts,
   ...unreachableServices,
   ...ingressCauses,
+  routeTargetMissing,
   ...certificateCauses,
-  helmRelease,
+  ...helmCauses,
   ...risks,
   ...signalCauses,
 ];

@@ -1,12 +1,15 @@
 // Finds ingresses with a missing service, port or class, or with a path that another ingress claims too.
+import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { inSameNamespace, reachedBy } from "../backends.ts";
+import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
 import { momentAt } from "../times.ts";
-import { backendsOf, type World } from "../world.ts";
+import { actionOf, backendsOf, firstSeen, lastSeen, timesSeen, type World } from "../world.ts";
 
 const missingService: Cause = {
   slug: "ingress-service-missing",
@@ -51,7 +54,7 @@ const missingPort: Cause = {
   fix: "Correct the port in the ingress.",
   find: (world) =>
     world.all("Ingress").flatMap((ingress) =>
-      backends(ingress).flatMap(({ service, port }) => {
+      ingressBackends(ingress).flatMap(({ service, port }) => {
         const found = world.get({ ...nameOf(ingress), kind: "Service", name: service });
         const ports = listAt(found, "spec", "ports");
         const isThere = ports.some((one) => [at(one, "port"), at(one, "name")].includes(port));
@@ -72,11 +75,11 @@ const missingPort: Cause = {
     ),
 };
 
-const backends = (ingress: KubeObject) =>
+export const ingressBackends = (ingress: KubeObject) =>
   [at(ingress, "spec", "defaultBackend"), ...pathsOf(ingress).map(({ backend }) => backend)].flatMap((backend) => {
     const service = textAt(backend, "service", "name");
     const port = at(backend, "service", "port", "number") ?? at(backend, "service", "port", "name");
-    return service === "" ? [] : [{ service, port }];
+    return service === "" || actionOf(ingress, backend) !== null ? [] : [{ service, port }];
   });
 
 const pathsOf = (ingress: KubeObject) =>
@@ -124,7 +127,10 @@ const claimedTwice: Cause = {
   find: (world) =>
     world.all("Ingress").flatMap((ingress) => {
       const rival = claims(ingress).flatMap((claim) => {
-        const older = world.all("Ingress").find((other) => isOlder(other, ingress) && claimsToo(other, claim, ingress));
+        const others = claimants(world).get(claim.address) ?? [];
+        const older = others
+          .map((one) => one.ingress)
+          .find((other) => isOlder(other, ingress) && claimsToo(other, claim, ingress));
         return older === undefined ? [] : [{ older, claim }];
       })[0];
       if (rival === undefined) return [];
@@ -150,6 +156,13 @@ type Claim = ReturnType<typeof pathsOf>[number];
 const claims = (ingress: KubeObject): readonly Claim[] =>
   at(ingress, "metadata", "annotations", "nginx.ingress.kubernetes.io/canary") === "true" ? [] : pathsOf(ingress);
 
+const claimants = memoizeWeak((world: World) =>
+  Map.groupBy(
+    world.all("Ingress").flatMap((ingress) => claims(ingress).map(({ address }) => ({ address, ingress }))),
+    ({ address }) => address,
+  ),
+);
+
 const serviceIn = (ingress: KubeObject, address: string): string =>
   textAt(pathsOf(ingress).find((one) => one.address === address)?.backend, "service", "name");
 
@@ -164,4 +177,37 @@ function isOlder(one: KubeObject, other: KubeObject): boolean {
   return one !== other && (a === b ? nameOf(one).name < nameOf(other).name : (a ?? 0) < (b ?? 0));
 }
 
-export const ingressCauses: readonly Cause[] = [missingService, missingPort, unknownClass, claimedTwice];
+/** Controllers back off to one retry every 17 minutes. */
+const retryMs = 20 * minuteMs;
+const ownCauses = [missingService, missingPort, unknownClass, claimedTwice];
+
+const rejected: Cause = {
+  slug: "ingress-rejected",
+  layer: "network",
+  comesFrom: [],
+  means:
+    "The controller of an ingress warns that it can't apply it, for example because of an annotation or a cloud's limit.",
+  shownBy: "A recent warning event about the ingress, which repeats unless the ingress has no address.",
+  fix: "Fix what the event names.",
+  find: (world) =>
+    world.all("Ingress").flatMap((ingress) => {
+      const on = nameOf(ingress);
+      const told = world.events(on).find((one) => one.type === "Warning" && world.at - lastSeen(one) < retryMs);
+      if (told === undefined) return [];
+      const hasAddress = listAt(ingress, "status", "loadBalancer", "ingress").length > 0;
+      const isKnown = ownCauses.some(({ find }) => find(world).some(({ object }) => keyOf(object) === keyOf(on)));
+      if (isKnown || (hasAddress && timesSeen(told) < 3) || /deprecat/i.test(textAt(told, "message"))) return [];
+      return [
+        {
+          object: on,
+          since: firstSeen(told),
+          harmed: reachedBy(world, ingress),
+          says: `The controller of the ingress ${on.name} can't apply it: ${textAt(told, "reason")}`,
+          evidence: [{ says: brief(textAt(told, "message"), 300), weight: hasAddress ? 55 : 70 }],
+          next: [{ kind: "run", label: "Events", verb: "events", on }],
+        },
+      ];
+    }),
+};
+
+export const ingressCauses: readonly Cause[] = [...ownCauses, rejected];

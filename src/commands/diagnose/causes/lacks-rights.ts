@@ -31,7 +31,7 @@ function rightIn(log: string): Right | null {
 }
 
 function symptomOf(world: World, pod: KubeObject) {
-  const failing = isWanted(pod) ? containersOf(pod).filter((one) => isFailing(one, world.at)) : [];
+  const failing = isWanted(pod) ? containersOf(pod).filter((one) => !one.isReady || isFailing(one, world.at)) : [];
   const right = failing.map(({ name }) => rightIn(world.log(pod, name))).find((one) => one !== null);
   const own = `${nameOf(pod).namespace}:${textAt(pod, "spec", "serviceAccountName") || "default"}`;
   // A log can name any account, so only rights for the pod's own account are suggested.
@@ -42,7 +42,7 @@ function symptomOf(world: World, pod: KubeObject) {
 export const lacksRights: Cause = {
   slug: "lacks-rights",
   layer: "configuration",
-  means: "A program asks the API server for something that its service account may not do, and ends.",
+  means: "A program asks the API server for something that its service account may not do, and ends or stays unready.",
   shownBy: "The API server's refusal in the container's log.",
   fix: "Give the service account the right, or another service account to the pods.",
   find: (world) =>

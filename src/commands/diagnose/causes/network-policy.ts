@@ -1,129 +1,196 @@
-// Finds network policies that cut a workload off. Policies are additive: what one allows is allowed.
-import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
-import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
-import { dayMs } from "../../../core/time/duration.ts";
-import { selectorMatches } from "../../../kubernetes/selector.ts";
-import { inSameNamespace, podsBehind, portsIn } from "../backends.ts";
+// Finds network policies that cut a workload off: from its callers, from what it calls, or from DNS.
+import { at, listAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { entrancesOf, podsBehind, targetOf } from "../backends.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
+import type { Next } from "../finding.ts";
 import { linesOf, unresolved } from "../logged.ts";
 import { nameOf } from "../named.ts";
+import { type Call, callsOf, formatCall, isNewCaller } from "../network/calls.ts";
+import {
+  allows,
+  anybody,
+  anybodyOutside,
+  changedIn,
+  type Direction,
+  isNew,
+  likeliest,
+  policiesOn,
+  thisPod,
+} from "../network/policies.ts";
 import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
-import { momentAt } from "../times.ts";
 import type { World } from "../world.ts";
 
-type Direction = "Ingress" | "Egress";
+const namesOf = (policies: readonly KubeObject[]): string => policies.map((one) => nameOf(one).name).join(", ");
 
-/** An older policy is assumed to allow what is needed, perhaps through the network plugin's own kinds of rules. */
-const newMs = dayMs;
+const seeRules = (policy: KubeObject): Next => ({
+  kind: "edit",
+  says: "To see its rules:",
+  paste: `kubectl describe networkpolicy ${nameOf(policy).name} --namespace ${nameOf(policy).namespace}`,
+});
 
-const policiesOn = (world: World, pod: KubeObject, direction: Direction): readonly KubeObject[] =>
-  world.all("NetworkPolicy").filter((policy) => {
-    const types = listAt(policy, "spec", "policyTypes");
-    const isOfType = types.length === 0 ? direction === "Ingress" : types.includes(direction);
-    return (
-      isOfType && inSameNamespace(policy, pod) && selectorMatches(at(policy, "spec", "podSelector"), labelsOf(pod))
-    );
-  });
+const isController = (pod: KubeObject): boolean =>
+  /ingress|gateway|traefik|envoy|haproxy|kong|contour/.test(nameOf(pod).name);
 
-/** Whether any rule lets anybody use the port. */
-const allows = (policy: KubeObject, direction: Direction, port: number, name: string): boolean =>
-  listAt(policy, "spec", direction.toLowerCase()).some((rule) => {
-    const ports = listAt(rule, "ports");
-    return ports.length === 0 || ports.some((one) => isPort(one, port, name));
-  });
-
-function isPort(rule: Json, port: number, name: string): boolean {
-  const wanted = at(rule, "port");
-  if (wanted === undefined || wanted === name) return true;
-  return typeof wanted === "number" && port >= wanted && port <= numberAt(rule, wanted, "endPort");
+/** Who is shut out of a service's ports by new policies: everybody, or whoever comes by its ingress. */
+function closedTo(world: World, service: KubeObject) {
+  const pod = podsBehind(world, service).find(isReady);
+  // A headless service only provides DNS names.
+  if (pod === undefined || textAt(service, "spec", "clusterIP") === "None") return null;
+  const policies = policiesOn(world, pod, "Ingress");
+  const policy = likeliest(policies, "Ingress");
+  const ports = listAt(service, "spec", "ports").map((port) => targetOf(pod, port));
+  if (policy === undefined || !policies.some((one) => isNew(one, world.at)) || ports.length === 0) return null;
+  const closed = { pod, policy, policies, ports };
+  if (!ports.some((port) => allows(policies, "Ingress", port, anybody))) return { ...closed, entrance: undefined };
+  const [entrance] = entrancesOf(world, service);
+  const peers = [
+    anybodyOutside(world),
+    ...world
+      .all("Pod")
+      .filter(isController)
+      .map((one) => thisPod(world, one)),
+  ];
+  const isOpen = ports.some((port) => peers.some((peer) => allows(policies, "Ingress", port, peer)));
+  return entrance === undefined || isOpen ? null : { ...closed, entrance };
 }
-
-const changedIn = (policy: KubeObject): number =>
-  Math.max(
-    momentAt(policy, "metadata", "creationTimestamp") ?? 0,
-    ...listAt(policy, "metadata", "managedFields").map((one) => momentAt(one, "time") ?? 0),
-  );
-
-const newest = (policies: readonly KubeObject[]): KubeObject | undefined =>
-  policies.toSorted((a, b) => changedIn(b) - changedIn(a))[0];
 
 const blocksAll: Cause = {
   slug: "network-policy-blocks",
   layer: "network",
   comesFrom: [],
-  means: "A new network policy lets nobody connect to the port that a service leads to.",
+  means:
+    "A new network policy lets nobody connect to the port that a service leads to, or nobody from outside although an ingress leads to it.",
   shownBy: "The rules of all policies that select the pods; none allows the port.",
   fix: "Add a rule for who needs the service.",
   find: (world) =>
     world.all("Service").flatMap((service) => {
-      const pod = podsBehind(world, service).find(isReady);
-      // A headless service only provides DNS names.
-      if (pod === undefined || textAt(service, "spec", "clusterIP") === "None") return [];
-      const policies = policiesOn(world, pod, "Ingress");
-      const policy = newest(policies);
-      if (policy === undefined || world.at - changedIn(policy) > newMs) return [];
-      const ports = listAt(service, "spec", "ports").map((port) => targetOf(pod, port));
-      const isOpen = ports.some(({ port, name }) => policies.some((one) => allows(one, "Ingress", port, name)));
-      if (isOpen || ports.length === 0) return [];
-      const { namespace, name } = nameOf(policy);
+      const closed = closedTo(world, service);
+      if (closed === null) return [];
+      const { pod, policy, policies, ports, entrance } = closed;
+      const whom =
+        entrance === undefined
+          ? "nobody"
+          : `nobody from outside, such as the controller of ${entrance.kind} ${entrance.name},`;
+      const rule = `allows port ${ports[0]?.number}${entrance === undefined ? "" : " from another namespace that exists"}`;
       return [
         {
           object: nameOf(policy),
-          since: changedIn(policy),
+          since: Math.max(...policies.map(changedIn)),
           harmed: [nameOf(world.workload(pod)), nameOf(service)],
-          says: `The network policy ${name} lets nobody connect to ${nameOf(service).name}`,
-          evidence: [
-            {
-              says: `No rule of ${policies.map((one) => nameOf(one).name).join(", ")} allows port ${ports[0]?.port}.`,
-              weight: 80,
-            },
-          ],
-          next: [
-            {
-              kind: "edit",
-              says: "To see its rules:",
-              paste: `kubectl describe networkpolicy ${name} --namespace ${namespace}`,
-            },
-          ],
+          says: `The network policy ${nameOf(policy).name} lets ${whom} connect to ${nameOf(service).name}`,
+          evidence: [{ says: `No rule of ${namesOf(policies)} ${rule}.`, weight: entrance === undefined ? 80 : 70 }],
+          next: [seeRules(policy)],
         },
       ];
     }),
 };
 
-/** The number and the name under which a container listens. */
-function targetOf(pod: KubeObject, port: Json): { readonly port: number; readonly name: string } {
-  const target = at(port, "targetPort") ?? at(port, "port");
-  const declared = portsIn(pod).find((one) => [at(one, "name"), at(one, "containerPort")].includes(target));
-  const number = typeof target === "number" ? target : numberAt(declared, 0, "containerPort");
-  return { port: number, name: textAt(declared, "name") };
+/** The policies, of the caller or of the callee, that allow the call to no pod of the service. */
+function barrierOf(world: World, { callee, pod, port }: Call) {
+  const behind = callee === undefined ? [] : podsBehind(world, callee).slice(0, 10);
+  const [first] = behind;
+  const all = listAt(callee, "spec", "ports");
+  const asked = all.filter((one) => at(one, "port") === port);
+  if (first === undefined || all.length === 0) return null;
+  const portsOf = (target: KubeObject) => (asked.length > 0 ? asked : all).map((one) => targetOf(target, one));
+  const isClosed = (direction: Direction, target: KubeObject): boolean => {
+    const [own, peer] = direction === "Egress" ? [pod, target] : [target, pod];
+    const policies = policiesOn(world, own, direction);
+    return (
+      policies.length > 0 && !portsOf(target).some((one) => allows(policies, direction, one, thisPod(world, peer)))
+    );
+  };
+  const direction = (["Egress", "Ingress"] as const).find((one) => behind.every((target) => isClosed(one, target)));
+  if (direction === undefined || at(pod, "spec", "hostNetwork") === true || at(first, "spec", "hostNetwork") === true)
+    return null;
+  const policies = policiesOn(world, direction === "Egress" ? pod : first, direction);
+  return { direction, policies, target: first, port: portsOf(first)[0] };
 }
+
+const blocksCall: Cause = {
+  slug: "network-policy-blocks-call",
+  layer: "configuration",
+  comesFrom: [],
+  means:
+    "A workload names a service, and the egress rules of the one or the ingress rules of the other do not allow the call.",
+  shownBy:
+    "The address in the caller's variables, arguments, ConfigMaps or log, and the rules of all policies on both ends.",
+  fix: "Add a rule for the call. A rule names the pod's port, not the service's.",
+  find: (world) =>
+    (world.all("NetworkPolicy").length === 0 ? [] : callsOf(world)).flatMap((call) => {
+      const barrier = barrierOf(world, call);
+      const policy = barrier === null ? undefined : likeliest(barrier.policies, barrier.direction);
+      const { callee, harm, workload, pods } = call;
+      if (barrier === null || policy === undefined || callee === undefined) return [];
+      const { direction, policies, target, port } = barrier;
+      const isRecent = policies.some((one) => isNew(one, world.at)) || isNewCaller(world, call);
+      const weight = { proven: 90, likely: isRecent ? 85 : 60, none: isRecent ? 65 : 0 }[harm];
+      if (
+        weight === 0 ||
+        (direction === "Ingress" && closedTo(world, callee)?.entrance === undefined && closedTo(world, callee) !== null)
+      )
+        return [];
+      const [from, to] = [nameOf(workload).name, nameOf(callee).name];
+      const rule = direction === "Egress" ? `to ${to}` : `from ${from}`;
+      return [
+        {
+          object: nameOf(policy),
+          since: null,
+          // The callee's pods are well, and their causes are not this one's effects.
+          harmed: [
+            ...(harm === "none" ? [nameOf(workload)] : pods.map(nameOf)),
+            ...(direction === "Ingress" && isReady(target) ? [nameOf(world.workload(target))] : []),
+          ],
+          says: `The network policy ${nameOf(policy).name} keeps ${from} from calling ${to}`,
+          evidence: [
+            {
+              says: `No ${direction.toLowerCase()} rule of ${namesOf(policies)} allows port ${port?.number}/${port?.protocol} ${rule}.`,
+              weight,
+            },
+            { says: formatCall(call), weight: 0 },
+          ],
+          next: [seeRules(policy)],
+        },
+      ];
+    }),
+};
+
+/** OpenShift's DNS listens on 5353. */
+const dnsPorts = [53, 5353].map((number) => ({ number, name: "dns", protocol: "UDP" }));
 
 const blocksNames: Cause = {
   slug: "network-policy-blocks-dns",
   layer: "configuration",
-  means: "Network policies let pods send only to some ports, and port 53 is not among them: no name can be resolved.",
-  shownBy: "The rules of all policies that select the pods, and their logs.",
+  means: "Network policies do not let pods send to port 53, by UDP, of the cluster's DNS: no name can be resolved.",
+  shownBy: "The rules of all policies that select the pods, and their logs or the names that they call.",
   fix: "Allow port 53, UDP and TCP, to kube-system.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => {
-      if (!isWanted(pod)) return null;
+      const policies = isWanted(pod) ? policiesOn(world, pod, "Egress") : [];
+      const policy = likeliest(policies, "Egress");
+      if (policy === undefined || dnsPorts.some((port) => allows(policies, "Egress", port, anybodyOutside(world))))
+        return null;
       const said = linesOf(world, pod).findLast((line) => unresolved.test(line));
-      const policies = policiesOn(world, pod, "Egress");
-      const policy = newest(policies);
-      if (said === undefined || policy === undefined) return null;
-      if (policies.some((one) => allows(one, "Egress", 53, ""))) return null;
-      return { key: nameOf(policy).name, since: problemSince(world, pod, ["BackOff"]), said, policy };
+      const isRecent = policies.some((one) => isNew(one, world.at));
+      const call = callsOf(world).find(
+        ({ pods, harm, callee }) => pods.includes(pod) && callee !== undefined && (harm !== "none" || isRecent),
+      );
+      const sign = said === undefined ? call && formatCall(call) : `The log says: ${brief(said.trim(), 200)}`;
+      if (sign === undefined) return null;
+      const hasPort = dnsPorts.some((port) => allows(policies, "Egress", port, anybody));
+      return { key: nameOf(policy).name, since: problemSince(world, pod, ["BackOff"]), sign, policy, hasPort };
     }).map((group) => {
-      const { policy, said } = group.sign;
+      const { policy, sign, hasPort } = group.sign;
       return {
         ...onWorkload(group),
         object: nameOf(policy),
         says: `The network policy ${nameOf(policy).name} keeps ${formatPodCount(world, group)} from resolving names`,
         evidence: [
-          { says: "No rule allows port 53.", weight: 60 },
-          { says: `The log says: ${brief(said.trim(), 200)}`, weight: 30 },
+          { says: `No rule allows port 53 ${hasPort ? "to another namespace that exists" : "by UDP"}.`, weight: 60 },
+          { says: sign, weight: 32 },
         ],
         next: [{ kind: "edit", says: "Add to its egress rules:", paste: names }],
       };
@@ -136,4 +203,4 @@ const names = `- to:
     - { port: 53, protocol: UDP }
     - { port: 53, protocol: TCP }`;
 
-export const policyCauses: readonly Cause[] = [blocksNames, blocksAll];
+export const policyCauses: readonly Cause[] = [blocksNames, blocksCall, blocksAll];

@@ -4,6 +4,8 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
 import { podsBehind, workloadsIn } from "../backends.ts";
 import type { Cause } from "../cause.ts";
+import { steeredBy } from "../custom/references.ts";
+import type { Next } from "../finding.ts";
 import { keyOf, nameOf } from "../named.ts";
 import { isCordoned } from "../node-rules.ts";
 import { fullest } from "../unaffected.ts";
@@ -129,11 +131,31 @@ const atZero: Cause = {
         object: nameOf(workload),
         since: null,
         harmed: [nameOf(workload)],
-        says: `${nameOf(workload).name} is scaled to 0: no pods run`,
+        says: `${nameOf(workload).name} is scaled to 0${byWhom(steererOf(world, workload))}: no pods run`,
         evidence: [{ says: "It asks for no replicas.", weight: 50 }],
-        next: [{ kind: "run" as const, label: "Scale to 1", verb: "scale", on: nameOf(workload), flags: "1" }],
+        next: scaleUpSteps(world, workload),
       })),
 };
+
+const steererOf = (world: World, workload: KubeObject): KubeObject | undefined =>
+  world.custom.find(
+    (one) =>
+      world.controller(workload) === one ||
+      // A VerticalPodAutoscaler sets no replicas.
+      (one.kind !== "VerticalPodAutoscaler" &&
+        steeredBy(one).some((named) => keyOf(named) === keyOf(nameOf(workload)))),
+  );
+
+const byWhom = (steerer: KubeObject | undefined): string =>
+  steerer === undefined ? "" : ` under ${nameOf(steerer).kind} ${nameOf(steerer).name}`;
+
+/** What controls the replicas would take a change by hand back. */
+export function scaleUpSteps(world: World, workload: KubeObject): readonly Next[] {
+  const steerer = steererOf(world, workload);
+  return steerer === undefined
+    ? [{ kind: "run", label: "Scale to 1", verb: "scale", on: nameOf(workload), flags: "1" }]
+    : [{ kind: "run", label: `Describe ${nameOf(steerer).name}`, verb: "describe", on: nameOf(steerer) }];
+}
 
 function isMeant({ target, get }: World, workload: KubeObject): boolean {
   if (target === null || target.namespace !== nameOf(workload).namespace) return false;

@@ -1,14 +1,12 @@
 // Finds services whose selector matches no pod. One without a selector, or for a workload scaled to 0, is healthy.
 import { mapAt, numberAt } from "../../../core/json/json.ts";
-import type { KubeObject } from "../../../core/kube/kube.ts";
 import { endpointsChangedAt, endpointsOf, workloadsIn } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { recentChangeEvidence } from "../changed.ts";
 import type { Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
-import { revisionOf } from "../release.ts";
-import { momentAt } from "../times.ts";
-import { selects, templateLabels, type World } from "../world.ts";
+import { meantBy } from "../network/unserved.ts";
+import { selects, templateLabels } from "../world.ts";
 
 export const serviceSelectsNothing: Cause = {
   slug: "service-selects-nothing",
@@ -71,29 +69,3 @@ export const serviceSelectsNothing: Cause = {
       ];
     }),
 };
-
-/**
- * Guesses the workload that a service is meant for: an earlier release matched, the name is the same, or other labels
- * match.
- */
-function meantBy(world: World, service: KubeObject, workloads: readonly KubeObject[]) {
-  const found = workloads.map((workload) => {
-    const sets = world.all("ReplicaSet").filter((set) => world.controller(set) === workload);
-    const older = sets
-      .filter((set) => selects(service, templateLabels(set)))
-      .toSorted((a, b) => revisionOf(b) - revisionOf(a))[0];
-    const newest = sets.toSorted((a, b) => revisionOf(b) - revisionOf(a))[0];
-    const labels = templateLabels(workload);
-    const equal = Object.entries(mapAt(service, "spec", "selector")).filter(
-      ([key, value]) => labels[key] === value,
-    ).length;
-    const isNamed = nameOf(workload).name === nameOf(service).name;
-    return {
-      workload,
-      before: older === undefined ? null : revisionOf(older),
-      since: older === undefined ? null : momentAt(newest, "metadata", "creationTimestamp"),
-      likeness: (older === undefined ? 0 : 100) + (isNamed ? 50 : 0) + equal,
-    };
-  });
-  return found.filter(({ likeness }) => likeness > 0).toSorted((a, b) => b.likeness - a.likeness)[0];
-}

@@ -1,9 +1,10 @@
 // Finds correctly configured services that are unreachable: no pod is ready, or there is no load balancer.
-import { listAt, textAt } from "../../../core/json/json.ts";
+import { listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
-import { hasReadyEndpoint, podsBehind } from "../backends.ts";
+import { entrancesOf, hasReadyEndpoint, podsBehind } from "../backends.ts";
 import type { Cause } from "../cause.ts";
-import { nameOf } from "../named.ts";
+import { keyOf, nameOf } from "../named.ts";
+import { isUnserved } from "../network/unserved.ts";
 import { isReady } from "../release.ts";
 import { momentAt } from "../times.ts";
 import { firstSeen } from "../world.ts";
@@ -74,4 +75,51 @@ const noBalancer: Cause = {
     }),
 };
 
-export const unreachableServices: readonly Cause[] = [noBalancer, noneReady];
+/** `isNeeded`: an ingress or a route leads to it, or it was asked about. Any other may be left over, or wait for a release. */
+const unserved =
+  (isNeeded: boolean): Cause["find"] =>
+  (world) =>
+    world.all("Service").flatMap((service) => {
+      if (!isUnserved(world, service)) return [];
+      const on = nameOf(service);
+      const [entrance] = entrancesOf(world, service);
+      const selector = Object.entries(mapAt(service, "spec", "selector")).map(([key, value]) => `${key}=${value}`);
+      const isAsked = world.target !== null && keyOf(world.target) === keyOf(on);
+      if ((entrance !== undefined || isAsked) !== isNeeded) return [];
+      const why =
+        selector.length === 0
+          ? "It has no selector, and nobody has given it endpoints."
+          : `No pod or workload has the labels ${selector.join(", ")}.`;
+      return [
+        {
+          object: on,
+          since: null,
+          harmed: [on],
+          says: `Nothing is behind the service ${on.name}${entrance === undefined ? "" : `, to which ${entrance.kind} ${entrance.name} leads`}`,
+          evidence: [{ says: why, weight: isNeeded ? 75 : 50 }],
+          next: [{ kind: "run" as const, label: "Describe", verb: "describe", on }],
+        },
+      ];
+    });
+
+const nobodyBehind: Cause = {
+  slug: "service-without-endpoints",
+  layer: "network",
+  comesFrom: [],
+  means: "A service has no endpoints and no workload, and you asked about it, or an ingress or a route leads to it.",
+  shownBy: "The service's EndpointSlices, and the labels of all workloads in its namespace.",
+  fix: "Deploy what belongs behind it, or correct its selector.",
+  find: unserved(true),
+};
+
+const leftOver: Cause = {
+  slug: "service-unused",
+  layer: "network",
+  isRisk: true,
+  means: "A service has no endpoints and no workload. No ingress or route leads to it.",
+  shownBy: "The service's EndpointSlices, and the labels of all workloads in its namespace.",
+  fix: "Deploy what belongs behind it, or delete it.",
+  find: unserved(false),
+};
+
+export const unreachableServices: readonly Cause[] = [noBalancer, noneReady, nobodyBehind, leftOver];

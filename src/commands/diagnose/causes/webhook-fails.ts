@@ -1,9 +1,11 @@
 // Finds required admission webhooks that do not answer, which blocks every change that they check.
-import { listAt, textAt } from "../../../core/json/json.ts";
+import { listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { labelsOf } from "../../../core/kube/kube.ts";
+import { endpointsOf, hasReadyEndpoint, podsBehind } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { uncreated } from "../creation.ts";
+import { isName } from "../custom/references.ts";
 import type { Evidence, Next } from "../finding.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
 import { isReady } from "../release.ts";
@@ -21,7 +23,7 @@ const failureReasons: readonly (readonly [RegExp, string])[] = [
   [/deadline exceeded|timeout/i, "it does not answer in time"],
 ];
 
-export const webhookFails: Cause = {
+const webhookFails: Cause = {
   slug: "webhook-fails",
   layer: "control plane",
   means:
@@ -57,6 +59,54 @@ export const webhookFails: Cause = {
   },
 };
 
+export const webhookKinds = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"] as const;
+
+/** The webhooks that a service in the cluster answers, and without whose answer a change is refused. */
+export const requiredWebhooks = (configuration: KubeObject): readonly { name: string; service: Named }[] =>
+  listAt(configuration, "webhooks").flatMap((webhook) => {
+    const [namespace = "", name = ""] = ["namespace", "name"].map((one) =>
+      textAt(webhook, "clientConfig", "service", one),
+    );
+    const isRequired = textAt(webhook, "failurePolicy") !== "Ignore" && listAt(webhook, "rules").length > 0;
+    return isRequired && isName(name) && isName(namespace)
+      ? [{ name: textAt(webhook, "name"), service: { kind: "Service", namespace, name } }]
+      : [];
+  });
+
+const unserved: Cause = {
+  slug: "webhook-without-server",
+  layer: "network",
+  means: "A required admission webhook has no service, or no ready pod. Every change that it checks is refused.",
+  shownBy: "The webhook's failurePolicy, its service and the pods behind that.",
+  fix: "Start its server, or delete the configuration if it is left over.",
+  find: (world) => {
+    const told = new Set(uncreated(world).map(({ said }) => failedWebhook.exec(said)?.[1]));
+    return webhookKinds.flatMap(world.all).flatMap((configuration) =>
+      requiredWebhooks(configuration)
+        .filter(({ name, service }) => !told.has(name) && isDown(world, service))
+        .slice(0, 1)
+        .map(({ name, service }) => ({
+          object: nameOf(configuration),
+          since: null,
+          harmed: [nameOf(configuration), service],
+          says: `Changes that the webhook ${name} checks are refused: ${world.isAbsent(service) ? "its service does not exist" : "no pod of it is ready"}`,
+          evidence: [{ says: `It must be asked, at ${keyOf(service)}.`, weight: 80 }],
+          next: ignored(world, name),
+        })),
+    );
+  },
+};
+
+function isDown(world: World, named: Named): boolean {
+  const service = world.get(named);
+  if (service === undefined) return world.isAbsent(named);
+  const hasSelector = Object.keys(mapAt(service, "spec", "selector")).length > 0;
+  const isRead = endpointsOf(world, service) !== null || podsBehind(world, service).length > 0;
+  return hasSelector && isRead && !hasReadyEndpoint(world, service) && !podsBehind(world, service).some(isReady);
+}
+
+export const webhookCauses: readonly Cause[] = [webhookFails, unserved];
+
 export function serviceIn(said: string): Named | null {
   const [, name, namespace] = address.exec(said) ?? [];
   return name === undefined || namespace === undefined ? null : { kind: "Service", namespace, name };
@@ -77,8 +127,7 @@ function behind(world: World, named: Named): readonly Evidence[] {
 
 /** Suggests `failurePolicy: Ignore`, as a last resort until the webhook works again. */
 function ignored(world: World, name: string): readonly Next[] {
-  const kinds = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"];
-  return kinds.flatMap(world.all).flatMap((configuration: KubeObject) =>
+  return webhookKinds.flatMap(world.all).flatMap((configuration: KubeObject) =>
     listAt(configuration, "webhooks").flatMap((webhook, index): readonly Next[] => {
       if (textAt(webhook, "name") !== name) return [];
       const { kind, name: its } = nameOf(configuration);

@@ -10,7 +10,7 @@ import { momentAt } from "../times.ts";
 import type { Gathering } from "./gathering.ts";
 import { gatherPodFacts } from "./of-pods.ts";
 
-const maxItems = 5;
+const maxItems = 10;
 /** A kubelet writes its node's status every 5 minutes at least. */
 const silentMs = 6 * minuteMs;
 
@@ -22,29 +22,36 @@ export async function gatherBlockers(gathering: Gathering, now: number): Promise
   await Promise.all([
     gatherAwaitedJobs(gathering, now),
     waiting.length === 0 ? [] : gathering.list({ kind: "Node", namespace: null }),
-    ...[...namespaces]
-      .slice(0, maxItems)
+    ...gathering
+      .atMost(maxItems, "namespaces with pending pods", [...namespaces])
       .map((namespace) => gathering.list({ kind: "Event", namespace, fieldSelector: "reason=Preempted" })),
-    ...claims.slice(0, maxItems).map((claim) => storageClassOf(gathering, claim)),
+    ...claims.map((claim) => storageClassOf(gathering, claim)),
     // Normal events report what is waiting or was skipped on purpose.
-    ...[...claims.slice(0, maxItems), ...crons.slice(0, maxItems)].map((one) => eventsAbout(gathering, one)),
+    ...[
+      ...gathering.atMost(maxItems, "pending volume claims", claims),
+      ...gathering.atMost(maxItems, "running CronJobs", crons),
+    ].map((one) => eventsAbout(gathering, one)),
   ]);
   const silent = gathering.all("Node").filter((node) => {
     const beat = momentAt(conditionOf(node, "Ready"), "lastHeartbeatTime");
     return isTrue(node, "Ready") && beat !== null && now - beat > silentMs;
   });
-  const leases = silent.slice(0, maxItems).map((node) => ({ ...nameOf(node), namespace: "kube-node-lease" }));
+  const leases = gathering
+    .atMost(maxItems, "silent nodes", silent)
+    .map((node) => ({ ...nameOf(node), namespace: "kube-node-lease" }));
   await Promise.all(leases.map((lease) => gathering.read({ ...lease, kind: "Lease" })));
 }
 
 /** Pods that wait in an init container may be waiting for a Job that failed. */
 async function gatherAwaitedJobs(gathering: Gathering, now: number): Promise<void> {
   const pods = gathering.all("Pod").filter((pod) => waitingInit(pod) !== undefined);
-  const namespaces = [...new Set(pods.map((pod) => nameOf(pod).namespace))].slice(0, maxItems);
+  const namespaces = gathering.atMost(maxItems, "namespaces with waiting pods", [
+    ...new Set(pods.map((pod) => nameOf(pod).namespace)),
+  ]);
   const jobs = (await Promise.all(namespaces.map((namespace) => gathering.list({ kind: "Job", namespace })))).flat();
   const failed = jobs.filter((job) => isTrue(job, "Failed") && pods.some((pod) => isAwaited(job, pod)));
   await Promise.all(
-    failed.slice(0, maxItems).map(async (job) => {
+    gathering.atMost(maxItems, "awaited Jobs", failed).map(async (job) => {
       const { namespace, name } = nameOf(job);
       const labelSelector = `batch.kubernetes.io/job-name=${name}`;
       await gatherPodFacts(gathering, await gathering.list({ kind: "Pod", namespace, labelSelector }), now);

@@ -2,18 +2,30 @@
 import { at, isJsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
-import { failedWebhook, serviceIn } from "../causes/webhook-fails.ts";
-import { conditionIn } from "../conditions.ts";
+import { holds } from "../causes/disruption-budget.ts";
+import { failedWebhook, requiredWebhooks, serviceIn, webhookKinds } from "../causes/webhook-fails.ts";
+import { conditionIn, isTrue } from "../conditions.ts";
 import { unresolved } from "../logged.ts";
 import { type Named, nameOf } from "../named.ts";
+import { isCordoned } from "../node-rules.ts";
 import { gatherBlockers } from "./blockers.ts";
 import type { FactKind, Gathering } from "./gathering.ts";
+import { gatherCallees } from "./of-callees.ts";
+import { gatherCustomResources } from "./of-custom.ts";
 import { gatherHelmReleases } from "./of-helm.ts";
 import { gatherIngressFacts } from "./of-ingresses.ts";
+import { gatherOwners } from "./of-namespace.ts";
 import { gatherSparkFacts } from "./of-spark.ts";
 
+const maxWebhooks = 20;
+const maxItems = 5;
+
 export async function gatherFurtherFacts(gathering: Gathering, target: Named | null, now: number): Promise<void> {
-  await gatherSparkFacts(gathering, target, now);
+  await Promise.all([
+    gatherSparkFacts(gathering, target, now),
+    gatherCustomResources(gathering, target),
+    gatherCallees(gathering, target, now),
+  ]);
   const messages = [
     ...gathering.all("Event").map((event) => textAt(event, "message")),
     ...[...gathering.all("ReplicaSet"), ...gathering.all("Deployment")].map(
@@ -23,42 +35,54 @@ export async function gatherFurtherFacts(gathering: Gathering, target: Named | n
   await Promise.all([
     gatherBlockers(gathering, now),
     gatherIngressFacts(gathering, target, now),
-    webhooks(gathering, messages),
-    aggregatedApis(gathering),
+    webhooks(gathering, messages, target),
+    aggregatedApis(gathering, target),
     dns(gathering),
     headless(gathering),
-    gatherHelmReleases(gathering),
-    budgets(gathering, target),
+    gatherHelmReleases(gathering, target),
+    drains(gathering, target),
     intendedWorkloads(gathering, target),
     terminatingNamespaces(gathering, messages, target),
   ]);
 }
 
-async function webhooks(gathering: Gathering, messages: readonly string[]): Promise<void> {
+async function webhooks(gathering: Gathering, messages: readonly string[], target: Named | null): Promise<void> {
   const failed = messages.filter((text) => failedWebhook.test(text));
-  if (failed.length === 0) return;
-  const services = new Map(
-    failed.flatMap((text) => serviceIn(text) ?? []).map((one) => [`${one.namespace} ${one.name}`, one]),
-  );
+  if (failed.length === 0 && target !== null && !webhookKinds.some((kind) => kind === target.kind)) return;
+  const all = await Promise.all(webhookKinds.map((kind) => gathering.list({ kind, namespace: null })));
+  const named = [
+    ...failed.flatMap((text) => serviceIn(text) ?? []),
+    ...(failed.length > 0 && target !== null ? [] : all.flat().flatMap(requiredWebhooks)).map(({ service }) => service),
+  ];
+  const services = new Map(named.map((one) => [`${one.namespace} ${one.name}`, one]));
   await Promise.all([
-    gathering.list({ kind: "MutatingWebhookConfiguration", namespace: null }),
-    gathering.list({ kind: "ValidatingWebhookConfiguration", namespace: null }),
-    ...[...services.values()].slice(0, 3).map(async (one) => {
+    ...gathering.atMost(maxWebhooks, "services of webhooks", [...services.values()]).map(async (one) => {
       const service = await gathering.read({ ...one, kind: "Service" });
-      const selector = at(service ?? undefined, "spec", "selector");
+      if (service === null || gathering.isListed("Pod", one.namespace)) return;
+      const selector = at(service, "spec", "selector");
       const labelSelector = isJsonObject(selector) ? selectorText({ matchLabels: selector }) : "";
-      if (labelSelector !== "") await gathering.list({ kind: "Pod", namespace: one.namespace, labelSelector });
+      if (labelSelector === "") return;
+      const pods = await gathering.list({ kind: "Pod", namespace: one.namespace, labelSelector });
+      if (pods.length === 0) await gathering.list({ kind: "EndpointSlice", namespace: one.namespace });
     }),
   ]);
 }
 
-/** An autoscaler without metrics and a namespace stuck in deletion both depend on aggregated APIs. */
-async function aggregatedApis(gathering: Gathering): Promise<void> {
+/** An autoscaler without metrics depends on an aggregated API, and a service without endpoints may be the server of one. */
+async function aggregatedApis(gathering: Gathering, target: Named | null): Promise<void> {
   const isBlind = gathering
     .all("HorizontalPodAutoscaler")
     .some((one) => /unable to fetch metrics from/.test(conditionIn(one, "ScalingActive")?.message ?? ""));
-  if (isBlind) await gathering.list({ kind: "APIService", namespace: null });
+  const isServerDown = () =>
+    ["Namespace", "Service"].includes(target?.kind ?? "") &&
+    gathering
+      .all("Service")
+      .some((service) => listAt(service, "spec", "ports").some((one) => at(one, "port") === 443)) &&
+    (gathering.all("EndpointSlice").some(isEmpty) || gathering.all("Pod").some((pod) => !isTrue(pod, "Ready")));
+  if (target === null || isBlind || isServerDown()) await gathering.list({ kind: "APIService", namespace: null });
 }
+
+const isEmpty = (slice: KubeObject): boolean => listAt(slice, "endpoints").length === 0;
 
 async function dns(gathering: Gathering): Promise<void> {
   if (!gathering.logs.some(({ text }) => unresolved.test(text))) return;
@@ -74,23 +98,48 @@ async function headless(gathering: Gathering): Promise<void> {
   await Promise.all(services.filter((one) => one.name !== "" && !gathering.has(one)).map((one) => gathering.read(one)));
 }
 
-/** A drain of a node waits for disruption budgets in any namespace. */
-async function budgets(gathering: Gathering, target: Named | null): Promise<void> {
-  const isCordoned = gathering.all("Node").some((node) => at(node, "spec", "unschedulable") === true);
-  if (target?.kind === "Node" && isCordoned) await gathering.list({ kind: "PodDisruptionBudget", namespace: null });
+/** Only all pods of a cordoned node tell whether a drain waits for disruption budgets, which may be in any namespace. */
+async function drains(gathering: Gathering, target: Named | null): Promise<void> {
+  const cordoned = gathering.all("Node").filter(isCordoned);
+  if (cordoned.length === 0) return;
+  if (target === null || target.kind === "Node") await gathering.list({ kind: "PodDisruptionBudget", namespace: null });
+  const [budgets, pods] = [gathering.all("PodDisruptionBudget"), gathering.all("Pod")];
+  const held = cordoned
+    .map((node) => nameOf(node).name)
+    .filter(
+      (name) =>
+        (target === null && !gathering.isListed("Pod", null) && budgets.length > 0) ||
+        pods.some((pod) => textAt(pod, "spec", "nodeName") === name && holds(budgets, pod).length > 0),
+    );
+  await Promise.all(
+    gathering.atMost(maxItems, "cordoned nodes", held).map(async (name) => {
+      if (gathering.isListed("Pod", null)) return;
+      const [left] = await Promise.all([
+        gathering.list({ kind: "Pod", namespace: null, fieldSelector: `spec.nodeName=${name}` }),
+        gathering.list({ kind: "PodDisruptionBudget", namespace: null }),
+      ]);
+      const all = gathering.all("PodDisruptionBudget");
+      await gatherOwners(
+        gathering,
+        left.filter((pod) => holds(all, pod).length > 0),
+      );
+    }),
+  );
 }
 
 /** Reads the workloads that a service without pods may be meant for. A workload that is the target is known already. */
 async function intendedWorkloads(gathering: Gathering, target: Named | null): Promise<void> {
-  if (target !== null && !["Service", "Ingress", "Namespace"].includes(target.kind)) return;
-  const empty = gathering.all("EndpointSlice").filter((slice) => listAt(slice, "endpoints").length === 0);
-  const kinds: readonly FactKind[] = [
-    "Deployment",
-    "StatefulSet",
-    ...(target?.kind === "Service" ? ["ReplicaSet" as const] : []),
-  ];
-  const namespaces = [...new Set(empty.map((slice) => nameOf(slice).namespace))].slice(0, 5);
-  await Promise.all(namespaces.flatMap((namespace) => kinds.map((kind) => gathering.list({ kind, namespace }))));
+  if (target !== null && ["Deployment", "StatefulSet", "DaemonSet", "Pod", "Node"].includes(target.kind)) return;
+  const kinds: readonly FactKind[] = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"];
+  const empty = gathering.all("EndpointSlice").filter(isEmpty);
+  const namespaces = [...new Set(empty.map((slice) => nameOf(slice).namespace))].filter(
+    (namespace) => !gathering.isListed("Deployment", namespace),
+  );
+  await Promise.all(
+    gathering
+      .atMost(maxItems, "namespaces with empty services", namespaces)
+      .flatMap((namespace) => kinds.map((kind) => gathering.list({ kind, namespace }))),
+  );
 }
 
 async function terminatingNamespaces(
@@ -101,7 +150,9 @@ async function terminatingNamespaces(
   const said = messages.map((text) => /in namespace (\S+) because it is being terminated/.exec(text)?.[1] ?? "");
   const names = new Set([...said, target?.kind === "Namespace" ? target.name : ""].filter((name) => name !== ""));
   const read = await Promise.all(
-    [...names].slice(0, 3).map((name) => gathering.read({ kind: "Namespace", namespace: "", name })),
+    gathering
+      .atMost(maxItems, "namespaces that are being deleted", [...names])
+      .map((name) => gathering.read({ kind: "Namespace", namespace: "", name })),
   );
   const isStuck = (namespace: KubeObject | null): boolean =>
     namespace !== null && conditionIn(namespace, "NamespaceDeletionDiscoveryFailure")?.isTrue === true;

@@ -3,7 +3,7 @@ import type { Kind, KubeObject } from "../../../core/kube/kube.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import type { Cluster, KubeTable } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import type { Certificate, Facts, HelmRelease, LogEnd, Neighbour } from "../facts.ts";
+import { type Certificate, type Facts, type HelmRelease, type LogEnd, listKey, type Neighbour } from "../facts.ts";
 import { identityOf, keyOf, type Named, nameOf } from "../named.ts";
 
 /** The kinds that a diagnosis reads, with their API versions. */
@@ -47,8 +47,9 @@ export const isFactKind = (kind: string): kind is FactKind => Object.hasOwn(apiV
 /** Older API versions, for clusters whose operator was not upgraded for a while. */
 const earlier: Partial<Readonly<Record<FactKind, string>>> = { ExternalSecret: "external-secrets.io/v1beta1" };
 
-/** At most this many objects of a kind are read. A diagnosis has found what fails by then. */
-const maxPerKind = 500;
+/** One request reads at most this many objects. The answer says where there were more. */
+export const maxPerKind = 1_000;
+const maxNamed = 8;
 
 export interface GatherQuery {
   readonly kind: FactKind;
@@ -67,6 +68,12 @@ export class Gathering {
   readonly helmReleases: HelmRelease[] = [];
   /** What was not read on purpose, a sentence each. */
   readonly leftOut: string[] = [];
+  readonly #stopped = new Set<string>();
+  readonly #listed = new Set<string>();
+  readonly #lists = new Map<string, Promise<readonly KubeObject[]>>();
+  readonly #reads = new Map<string, Promise<KubeObject | null>>();
+  readonly #byKey = new Map<string, KubeObject>();
+  readonly #guessed = new Set<string>();
   #neighbours: readonly Neighbour[] = [];
   readonly #forbidden = new Set<string>();
   readonly #silent = new Set<string>();
@@ -82,6 +89,7 @@ export class Gathering {
     for (const object of objects) {
       this.#asked.add(keyOf(nameOf(object)));
       this.#objects.set(identityOf(object), object);
+      this.#byKey.set(keyOf(nameOf(object)), object);
     }
   }
 
@@ -90,9 +98,31 @@ export class Gathering {
     return this.#asked.has(keyOf(named));
   }
 
-  /** What was read of a kind until now. */
-  all(kind: FactKind): readonly KubeObject[] {
-    return [...this.#objects.values()].filter((object) => object.kind === kind);
+  get(named: Named): KubeObject | undefined {
+    return this.#byKey.get(keyOf(named));
+  }
+
+  /** What was read until now, of one kind or of all. */
+  all(kind?: string): readonly KubeObject[] {
+    return [...this.#objects.values()].filter((object) => kind === undefined || object.kind === kind);
+  }
+
+  /** Whether all objects of the kind in the namespace, or in the cluster, were read. */
+  isListed(kind: string, namespace: string | null, fieldSelector?: string): boolean {
+    return [null, namespace].some((place) =>
+      [undefined, fieldSelector].some((fields) => this.#listed.has(listKey(kind, place, fields))),
+    );
+  }
+
+  /** Says in the answer where the gathering stopped to keep its cost bounded. */
+  stop(sentence: string): void {
+    this.#stopped.add(sentence);
+  }
+
+  /** Returns the first `max` items, and says in the answer if there were more. */
+  atMost<T>(max: number, what: string, items: readonly T[]): readonly T[] {
+    if (items.length > max) this.stop(`Only ${max} of ${items.length} ${what} were looked at closely.`);
+    return items.slice(0, max);
   }
 
   get logs(): readonly LogEnd[] {
@@ -110,24 +140,82 @@ export class Gathering {
 
   /** Checks the cached discovery, because asking for a kind that the cluster lacks would refresh it. */
   async serves(kind: FactKind): Promise<boolean> {
-    const kinds = await this.#inTime("", () => this.#cluster.kinds());
-    return kinds?.some((one) => one.kind === kind) ?? false;
+    return (await this.kinds()).some((one) => one.kind === kind);
   }
 
-  async list({ kind, ...query }: GatherQuery): Promise<readonly KubeObject[]> {
-    const found = await this.#inTime(plural(kind), async () => {
-      const known = await this.#served(kind);
-      return isRefusal(known) ? known : await this.#cluster.shared.list({ ...query, kind: known, limit: maxPerKind });
-    });
-    if (found === null) return [];
-    this.add(found.items);
-    return found.items;
+  async kinds(): Promise<readonly Kind[]> {
+    return (await this.#inTime("the list of kinds", () => this.#cluster.kinds())) ?? [];
   }
 
+  /** Those that the person may get. */
+  async namespaces(): Promise<readonly string[]> {
+    return (await this.#inTime("", () => this.#cluster.namespaces())) ?? [];
+  }
+
+  /** Makes no request for what was listed before. */
+  list({ kind, ...query }: GatherQuery): Promise<readonly KubeObject[]> {
+    return this.#list(kind, plural(kind), () => this.#served(kind), query);
+  }
+
+  /** Lists a kind from discovery. `isGuess`: nothing points to the kind, so a missing right is told more briefly. */
+  listCustom(kind: Kind, query: Omit<GatherQuery, "kind">, isGuess = false): Promise<readonly KubeObject[]> {
+    if (isGuess) this.#guessed.add(kind.resource);
+    return this.#list(factKindOf(kind), kind.resource, async () => kind, query, kind.group);
+  }
+
+  #list(
+    word: string,
+    what: string,
+    served: () => Promise<Kind | Refusal>,
+    query: Omit<GatherQuery, "kind">,
+    group = "",
+  ): Promise<readonly KubeObject[]> {
+    const { namespace, labelSelector, fieldSelector } = query;
+    if (labelSelector === undefined && fieldSelector === undefined && group === "" && this.isListed(word, namespace))
+      return Promise.resolve(this.all(word).filter((one) => namespace === null || nameOf(one).namespace === namespace));
+    return once(
+      this.#lists,
+      JSON.stringify([word, isFactKind(word) ? "" : group, namespace, labelSelector, fieldSelector]),
+      async () => {
+        const found = await this.#inTime(what, async () => {
+          const kind = await served();
+          return isRefusal(kind) ? kind : await this.#cluster.shared.list({ ...query, kind, limit: maxPerKind });
+        });
+        if (found === null) return [];
+        const items = found.items.map((one) => (one.kind === word ? one : { ...one, kind: word }));
+        this.add(items);
+        if (found.remaining > 0)
+          this.stop(`Only the first ${items.length} ${what}${namespace === null ? "" : ` in ${namespace}`} were read.`);
+        else if (labelSelector === undefined) this.#listed.add(listKey(word, namespace, fieldSelector));
+        return items;
+      },
+    );
+  }
+
+  /** Makes no request for what was read or listed before. */
   async read(named: Named & { readonly kind: FactKind }): Promise<KubeObject | null> {
+    const known = this.get(named);
+    if (known !== undefined) return known;
+    if (!this.isListed(named.kind, named.namespace))
+      return await once(this.#reads, keyOf(named), () =>
+        this.#read(named, plural(named.kind), () => this.#served(named.kind)),
+      );
+    this.#absent.set(keyOf(named), named);
+    return null;
+  }
+
+  async readCustom(kind: Kind, namespace: string, name: string): Promise<KubeObject | null> {
+    const named = { kind: factKindOf(kind), namespace: kind.namespaced ? namespace : "", name };
+    return (
+      this.get(named) ??
+      (await once(this.#reads, keyOf(named), () => this.#read(named, kind.resource, async () => kind)))
+    );
+  }
+
+  async #read(named: Named, what: string, served: () => Promise<Kind | Refusal>): Promise<KubeObject | null> {
     this.#asked.add(keyOf(named));
-    const found = await this.#inTime(plural(named.kind), async () => {
-      const kind = await this.#served(named.kind);
+    const found = await this.#inTime(what, async () => {
+      const kind = await served();
       if (isRefusal(kind)) return kind;
       const place = { cluster: this.#cluster.info.name, kind, name: named.name };
       const object = await this.#cluster.shared.read({ ...place, namespace: kind.namespaced ? named.namespace : null });
@@ -135,8 +223,8 @@ export class Gathering {
     });
     if (found === null) return null;
     if (found.object === null) this.#absent.set(keyOf(named), named);
-    else this.add([found.object]);
-    return found.object;
+    else this.add([found.object.kind === named.kind ? found.object : { ...found.object, kind: named.kind }]);
+    return this.get(named) ?? null;
   }
 
   /** Awaits the first read, on which all others depend, under the same deadline. A refusal ends the gathering. */
@@ -144,18 +232,6 @@ export class Gathering {
     const answer = await Promise.race([ask, this.#late]);
     if (answer === "late" || isRefusal(answer)) this.#over.abort();
     return answer === "late" ? late() : answer;
-  }
-
-  /** Reads an object of any kind without adding it to the facts. Returns null if it can't be read. */
-  async peek(apiVersion: string, { kind: word, namespace, name }: Named): Promise<KubeObject | null> {
-    const found = await this.#inTime("", async () => {
-      const kind = await this.#cluster.kindOfManifest(apiVersion, word);
-      if (isRefusal(kind)) return kind;
-      const place = { cluster: this.#cluster.info.name, kind, name, namespace: kind.namespaced ? namespace : null };
-      const object = await this.#cluster.shared.read(place);
-      return isRefusal(object) ? object : { object };
-    });
-    return found?.object ?? null;
   }
 
   /** Reads the public fields of the certificate in a Secret. */
@@ -213,7 +289,10 @@ export class Gathering {
 
   facts(about: Pick<Facts, "at" | "target">): Omit<Facts, "signals" | "changes"> {
     this.#over.abort();
-    const those = (names: ReadonlySet<string>) => [...names].sort().join(", ");
+    const [closed, forbidden] = [true, false].map((isGuess) =>
+      [...this.#forbidden].filter((one) => this.#guessed.has(one) === isGuess),
+    );
+    const stopped = [...[...this.#stopped].sort(), ...sentence("You may not list these custom resources", closed)];
     return {
       ...about,
       objects: [...this.#objects.values()],
@@ -223,10 +302,13 @@ export class Gathering {
       certificates: this.certificates,
       helmReleases: this.helmReleases,
       neighbours: this.#neighbours,
+      listed: [...this.#listed],
+      stopped,
       unread: [
         ...this.leftOut,
-        ...(this.#forbidden.size === 0 ? [] : [`You may not read: ${those(this.#forbidden)}.`]),
-        ...(this.#silent.size === 0 ? [] : [`No answer: ${those(this.#silent)}.`]),
+        ...sentence("You may not read", forbidden),
+        ...sentence("No answer", [...this.#silent]),
+        ...stopped,
       ],
     };
   }
@@ -250,8 +332,25 @@ export class Gathering {
   }
 }
 
+/** A custom kind with the name of another, such as Knative's Service, gets its group so that no check takes it for that. */
+export function factKindOf({ kind, group }: Pick<Kind, "kind" | "group">): string {
+  const isOther = isFactKind(kind) && (apiVersions[kind].split("/").at(-2) ?? "") !== group;
+  return isOther ? `${kind}.${group}` : kind;
+}
+
+function once<T>(started: Map<string, Promise<T>>, key: string, start: () => Promise<T>): Promise<T> {
+  const answer = started.get(key) ?? start();
+  started.set(key, answer);
+  return answer;
+}
+
+function sentence(start: string, names: readonly string[] = []): readonly string[] {
+  const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : "";
+  return names.length === 0 ? [] : [`${start}: ${names.toSorted().slice(0, maxNamed).join(", ")}${more}.`];
+}
+
 /** “config maps”, as people say it. */
 const plural = (kind: FactKind): string => {
   const words = kind.replaceAll(/(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase();
-  return /s$/.test(words) ? `${words}es` : `${words}s`;
+  return /s$/.test(words) ? `${words}es` : `${words.replace(/cy$/, "cie")}s`;
 };

@@ -1,35 +1,131 @@
-// Gathers failing custom resources in a namespace or cluster for a diagnosis.
-// Listing every kind would take hundreds of calls, so it reads those that warning events name.
-import { textAt } from "../../../core/json/json.ts";
-import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
-import { isCustomApi, isUnready } from "../custom.ts";
-import { keyOf } from "../named.ts";
-import { type Gathering, isFactKind } from "./gathering.ts";
-import { gatherPodFacts } from "./of-pods.ts";
-import { podsOf } from "./pods-of.ts";
+// Gathers the custom resources that own, steer or route to the target of a diagnosis, and what those rely on.
+import { at, textAt } from "../../../core/json/json.ts";
+import type { Kind, KubeObject } from "../../../core/kube/kube.ts";
+import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
+import { workloadState } from "../../../kubernetes/health.ts";
+import { sparkGroup } from "../../../kubernetes/spark/application.ts";
+import { appsOf, gatewayGroup, isName, isRoute, reliedOnBy, servedBy } from "../custom/references.ts";
+import { failuresOf } from "../custom/status.ts";
+import { reportsOwnState } from "../custom.ts";
+import { keyOf, type Named, nameOf } from "../named.ts";
+import { needsOf } from "../needs.ts";
+import type { Gathering } from "./gathering.ts";
 
-const maxObjects = 10;
+/** Each kind and each object costs a request. */
+const maxKinds = 80;
+const maxObjects = 20;
+const maxDepth = 3;
 
-export async function gatherDegradedRollouts(
-  gathering: Gathering,
-  namespace: string | null,
-  now: number,
-): Promise<void> {
-  const all = await gathering.list({ kind: "Rollout", namespace });
-  const degraded = all.filter((one) => rolloutState(one).phase === "Degraded").slice(0, maxObjects);
-  await Promise.all(degraded.map(async (one) => gatherPodFacts(gathering, await podsOf(gathering, one), now)));
+const steering = [
+  "scaledobjects.keda.sh",
+  "verticalpodautoscalers.autoscaling.k8s.io",
+  `httproutes.${gatewayGroup}`,
+  `grpcroutes.${gatewayGroup}`,
+];
+const delivering = ["certificates.cert-manager.io", "externalsecrets.external-secrets.io"];
+const apps = [
+  "applications.argoproj.io",
+  "kustomizations.kustomize.toolkit.fluxcd.io",
+  "helmreleases.helm.toolkit.fluxcd.io",
+];
+const known = [...steering, ...delivering, ...apps, `gateways.${gatewayGroup}`];
+
+const idOf = ({ resource, group }: Kind): string => `${resource}.${group}`;
+
+export async function gatherCustomResources(gathering: Gathering, target: Named | null): Promise<void> {
+  // Discovery has each group's preferred version first.
+  const served = (await gathering.kinds()).filter(({ group }) => !isBuiltInGroup(group) && group !== sparkGroup);
+  const kinds = [...Map.groupBy(served, idOf).values()].flatMap((versions) => versions.slice(0, 1));
+  const namespace = target === null ? null : target.kind === "Namespace" ? target.name : target.namespace;
+  if (namespace !== "")
+    await Promise.all([listKinds(gathering, kinds, target, namespace), readWarned(gathering, kinds)]);
+  await readApps(gathering, kinds);
+  for (let depth = 0; depth < maxDepth; depth++) await readReliedOn(gathering, kinds);
 }
 
-export async function gatherWarnedResources(gathering: Gathering): Promise<void> {
+/** A healthy object costs only the kinds that are known to steer or route. Otherwise any kind may hold the cause. */
+async function listKinds(gathering: Gathering, kinds: readonly Kind[], target: Named | null, namespace: string | null) {
+  const isWide = target === null || target.kind === "Namespace" || isOffOrShort(gathering.get(target));
+  const usesSecrets = () =>
+    target?.kind === "Secret" ||
+    gathering.all("Ingress").some((one) => at(one, "spec", "tls") !== undefined) ||
+    gathering.all("Pod").some((pod) => needsOf(pod).some(({ kind }) => kind === "Secret"));
+  const usual = isWide ? known : [...steering, ...(usesSecrets() ? delivering : [])];
+  const here = kinds.filter((kind) => kind.namespaced || namespace === null);
+  const hasStatus = ({ verbs, subresources }: Kind) => verbs.includes("list") && subresources.includes("status");
+  const others = isWide ? here.filter((kind) => hasStatus(kind) && !known.includes(idOf(kind))) : [];
+  await Promise.all([
+    ...here.filter((kind) => usual.includes(idOf(kind))).map((kind) => gathering.listCustom(kind, { namespace })),
+    ...gathering
+      .atMost(maxKinds, "kinds of custom resources", others)
+      .map((kind) => gathering.listCustom(kind, { namespace }, true)),
+  ]);
+}
+
+/** Failing pods have a cause of their own. Pods that are not there at all may be an operator's doing. */
+function isOffOrShort(object: KubeObject | undefined): boolean {
+  if (object === undefined || !["Deployment", "StatefulSet"].includes(nameOf(object).kind)) return false;
+  const { desired, updated } = workloadState(object);
+  return desired === 0 || updated === 0;
+}
+
+async function readWarned(gathering: Gathering, kinds: readonly Kind[]): Promise<void> {
   const named = gathering.all("Event").flatMap((event) => {
     const field = (name: string) => textAt(event, "involvedObject", name);
     const one = { kind: field("kind"), namespace: field("namespace"), name: field("name") };
+    const served = kinds.find(({ kind, group }) => kind === one.kind && field("apiVersion").startsWith(`${group}/`));
     // Whoever writes an event chooses what it names.
-    const isHere = one.namespace === textAt(event, "metadata", "namespace") && /^[a-z0-9][a-z0-9.-]*$/.test(one.name);
-    const isWanted = isHere && isCustomApi(field("apiVersion")) && !isFactKind(one.kind);
-    return isWanted ? [[keyOf(one), { ...one, apiVersion: field("apiVersion") }] as const] : [];
+    const isHere = one.namespace === nameOf(event).namespace && isName(one.name);
+    return isHere && served !== undefined ? [{ ...one, served }] : [];
   });
-  const some = [...new Map(named).values()].slice(0, maxObjects);
-  const read = await Promise.all(some.map((one) => gathering.peek(one.apiVersion, one)));
-  gathering.add(read.filter((one) => one !== null).filter(isUnready));
+  await readAll(gathering, "custom resources with warnings", named);
+}
+
+async function readAll(gathering: Gathering, what: string, named: readonly (Named & { readonly served: Kind })[]) {
+  const fresh = new Map(named.filter((one) => !gathering.has(one)).map((one) => [keyOf(one), one]));
+  await Promise.all(
+    gathering
+      .atMost(maxObjects, what, [...fresh.values()])
+      .map(({ served, namespace, name }) => gathering.readCustom(served, namespace, name)),
+  );
+}
+
+async function readApps(gathering: Gathering, kinds: readonly Kind[]): Promise<void> {
+  const workloads = ["Deployment", "StatefulSet", "DaemonSet", "CronJob", "Rollout"].flatMap((kind) =>
+    gathering.all(kind),
+  );
+  const named = [...new Map(workloads.flatMap(appsOf).map((one) => [keyOf(one), one])).values()].flatMap((one) => {
+    const served = kinds.find((kind) => kind.kind === one.kind && apps.includes(idOf(kind)));
+    return served === undefined || gathering.isListed(one.kind, null) ? [] : [{ ...one, served }];
+  });
+  await Promise.all(
+    gathering
+      .atMost(maxObjects, "apps", named)
+      .map(({ served, namespace, name }) =>
+        namespace === ""
+          ? gathering.listCustom(served, { namespace: null, fieldSelector: `metadata.name=${name}` })
+          : gathering.readCustom(served, namespace, name),
+      ),
+  );
+}
+
+/** A route says nothing of a Gateway that fails, or that does not exist. */
+async function readReliedOn(gathering: Gathering, kinds: readonly Kind[]): Promise<void> {
+  const asking = gathering.all().filter((one) => reportsOwnState(one) && (isRoute(one) || failuresOf(one).length > 0));
+  const named = asking.flatMap((object) =>
+    reliedOnBy(object).flatMap((one) => {
+      const namesakes = kinds.filter(({ kind }) => kind === one.kind);
+      const served =
+        namesakes.find(({ group }) => textAt(object, "apiVersion").startsWith(`${group}/`)) ?? namesakes[0];
+      return served === undefined ? [] : [{ ...one, served }];
+    }),
+  );
+  const backends = asking.filter(isRoute).flatMap(servedBy);
+  await Promise.all([
+    readAll(gathering, "custom resources that others rely on", named),
+    // These cost no request.
+    ...backends
+      .filter(({ kind, namespace }) => kind === "Service" && gathering.isListed(kind, namespace))
+      .map((one) => gathering.read({ ...one, kind: "Service" })),
+  ]);
 }

@@ -2,38 +2,52 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeTable } from "../../../core/ports/clusters.ts";
 import { releaseAnnotation } from "../causes/helm-release.ts";
-import { nameOf } from "../named.ts";
+import { type Named, nameOf } from "../named.ts";
 import type { Gathering } from "./gathering.ts";
 
-/** A few releases are enough in a namespace that has many. */
-const maxReleases = 3;
+const maxReleases = 10;
+// Source: helm.sh/helm pkg/release/status.go
+const pendingStates = "pending-install,pending-upgrade,pending-rollback";
 
-export async function gatherHelmReleases(gathering: Gathering): Promise<void> {
+/** One request for each namespace, or for the cluster, if all releases are well. */
+export async function gatherHelmReleases(gathering: Gathering, target: Named | null): Promise<void> {
   const managed = [...gathering.all("Deployment"), ...gathering.all("StatefulSet"), ...gathering.all("DaemonSet")];
-  const releases = managed.map((one) => ({
-    namespace: nameOf(one).namespace,
-    name: textAt(one, "metadata", "annotations", releaseAnnotation),
-  }));
-  const unique = new Map(
-    releases.filter(({ name }) => name !== "").map((one) => [`${one.namespace} ${one.name}`, one]),
+  const releases = managed
+    .map((one) => ({
+      namespace: nameOf(one).namespace,
+      name: textAt(one, "metadata", "annotations", releaseAnnotation),
+    }))
+    .filter(({ name }) => name !== "");
+  const namespaces = [...new Set(releases.map(({ namespace }) => namespace))];
+  const labelSelector = `owner=helm,status in (failed,${pendingStates})`;
+  const places =
+    target === null && namespaces.length > 1
+      ? [null]
+      : gathering.atMost(maxReleases, "namespaces with Helm releases", namespaces);
+  const rows = await Promise.all(
+    places.map((namespace) => gathering.rows({ kind: "Secret", namespace, labelSelector })),
   );
+  const suspect = new Set(rows.flat().map(({ namespace, name }) => `${namespace} ${name.replace(/\.v\d+$/, "")}`));
+  const unique = new Map(releases.map((one) => [`${one.namespace} sh.helm.release.v1.${one.name}`, one]));
+  const asked = [...unique].filter(([key]) => suspect.has(key)).map(([, one]) => one);
   await Promise.all(
-    [...unique.values()].slice(0, maxReleases).map((one) => helmRelease(gathering, one.namespace, one.name)),
+    gathering.atMost(maxReleases, "Helm releases", asked).map((one) => helmRelease(gathering, one.namespace, one.name)),
   );
 }
 
 async function helmRelease(gathering: Gathering, namespace: string, name: string): Promise<void> {
   const rows = (more: string) =>
     gathering.rows({ kind: "Secret", namespace, labelSelector: `owner=helm,name=${name}${more}` });
-  // Source: helm.sh/helm pkg/release/status.go
   const [all, failed, pending] = await Promise.all([
     rows(""),
     rows(",status=failed"),
-    rows(",status in (pending-install,pending-upgrade,pending-rollback)"),
+    rows(`,status in (${pendingStates})`),
   ]);
   const revision = Math.max(0, ...all.map(revisionOf));
-  if ([...failed, ...pending.filter(isOld)].some((row) => revisionOf(row) === revision))
-    gathering.helmReleases.push({ namespace, name, revision });
+  const isNewest = (row: Row): boolean => revisionOf(row) === revision;
+  if (failed.some(isNewest)) gathering.helmReleases.push({ namespace, name, revision });
+  else if (pending.filter(isOld).some(isNewest))
+    gathering.helmReleases.push({ namespace, name, revision, isPending: true });
 }
 
 type Row = KubeTable["rows"][number];

@@ -2,24 +2,30 @@
 import { listAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
-import { type Named, nameOf } from "../named.ts";
+import { servedBy } from "../custom/references.ts";
+import { failuresOf } from "../custom/status.ts";
+import { keyOf, type Named, nameOf } from "../named.ts";
 import { backendsOf, selects, templateLabels } from "../world.ts";
 import type { FactKind, Gathering } from "./gathering.ts";
 
-/** A few ingresses are enough in a namespace that has hundreds. */
-const maxIngresses = 10;
+/** Each costs a request. */
+const maxSecrets = 30;
 
 export async function gatherIngressFacts(gathering: Gathering, target: Named | null, now: number): Promise<void> {
   const asked = gathering.all("Ingress").filter((ingress) => isAsked(gathering, ingress, target));
-  const named = new Map(
-    asked.slice(0, maxIngresses).flatMap((one) => namesIn(one).map((each) => [`${each.kind} ${each.name}`, each])),
-  );
-  await Promise.all(
-    [...named.values()].map((one) =>
-      one.kind === "Secret" ? gathering.certificate(one) : gathering.has(one) ? null : gathering.read(one),
-    ),
-  );
+  const named = [...new Map(asked.flatMap(namesIn).map((one) => [keyOf(one), one])).values()];
+  const secrets = named.filter(({ kind }) => kind === "Secret");
+  await Promise.all([
+    ...gathering.atMost(maxSecrets, "certificates of ingresses", secrets).map((one) => gathering.certificate(one)),
+    // Services cost no request where their namespace was listed.
+    ...named
+      .filter(
+        ({ kind, namespace }) => kind === "IngressClass" || (kind === "Service" && gathering.isListed(kind, namespace)),
+      )
+      .map((one) => gathering.read(one)),
+  ]);
   await gatherSecretSources(gathering, now);
+  await gatherDeliveredSecrets(gathering);
 }
 
 /** When the target is a workload, only ingresses that lead to it matter. */
@@ -52,11 +58,22 @@ function namesIn(ingress: KubeObject): readonly (Named & { readonly kind: FactKi
   ].filter(({ name }) => name !== "");
 }
 
+/** Whether a failing ExternalSecret has left no Secret, or an old one, decides what it harms. */
+async function gatherDeliveredSecrets(gathering: Gathering): Promise<void> {
+  const failing = gathering.all("ExternalSecret").filter((one) => failuresOf(one).length > 0);
+  const secrets = failing.flatMap(servedBy).filter(({ kind }) => kind === "Secret");
+  await Promise.all(
+    gathering
+      .atMost(maxSecrets, "failing ExternalSecrets", secrets)
+      .map((one) => gathering.read({ ...one, kind: "Secret" })),
+  );
+}
+
 /** cert-manager and External Secrets say why a Secret is not there. */
 async function gatherSecretSources(gathering: Gathering, now: number): Promise<void> {
   const missing = gathering.absent.filter(({ kind }) => kind === "Secret").map(({ namespace }) => namespace);
   const expired = gathering.certificates.filter(({ notAfter }) => notAfter < now).map(({ secret }) => secret.namespace);
-  const namespaces = [...new Set([...missing, ...expired])].slice(0, 3);
+  const namespaces = gathering.atMost(10, "namespaces with missing Secrets", [...new Set([...missing, ...expired])]);
   await Promise.all(
     namespaces.flatMap((namespace) => [
       gathering.list({ kind: "Certificate", namespace }),

@@ -1,7 +1,9 @@
 // Finds the pods that show whether a workload, service, ingress, node, ConfigMap, Secret or claim is healthy.
-import { at, isJsonObject, textAt } from "../../../core/json/json.ts";
+import { at, isJsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
+import { isRoute, servedBy } from "../custom/references.ts";
+import { isArgoRollout, reportsOwnState } from "../custom.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
 import { type NeededKind, needsOf } from "../needs.ts";
 import { backendsOf } from "../world.ts";
@@ -13,7 +15,13 @@ export async function podsOf(gathering: Gathering, live: KubeObject): Promise<re
   if (kind === "Pod") return [live];
   if (kind === "CronJob") return podsOfCron(gathering, live);
   if (kind === "Node") return gathering.list({ kind: "Pod", namespace: null, fieldSelector: `spec.nodeName=${name}` });
-  if (kind === "Ingress") return podsBehind(gathering, live);
+  if (kind === "Ingress")
+    return podsBehind(
+      gathering,
+      backendsOf(live).map((one) => ({ ...nameOf(live), name: one })),
+    );
+  if (isRoute(live)) return podsBehind(gathering, servedBy(live));
+  if (reportsOwnState(live) && !isArgoRollout(live)) return podsOfCustom(gathering, live);
   if (needed.includes(kind)) return podsThatNeed(gathering, nameOf(live));
   const selector = at(live, "spec", "selector");
   const labels = kind === "Service" && isJsonObject(selector) ? { matchLabels: selector } : selector;
@@ -31,12 +39,25 @@ export async function podsOf(gathering: Gathering, live: KubeObject): Promise<re
 /** An ingress may name hundreds of services. */
 const maxServices = 10;
 
-async function podsBehind(gathering: Gathering, ingress: KubeObject): Promise<readonly KubeObject[]> {
-  const { namespace } = nameOf(ingress);
-  const names = backendsOf(ingress).slice(0, maxServices);
-  const services = await Promise.all(names.map((name) => gathering.read({ kind: "Service", namespace, name })));
+async function podsBehind(gathering: Gathering, backends: readonly Named[]): Promise<readonly KubeObject[]> {
+  const named = gathering.atMost(maxServices, "services", backends);
+  const services = await Promise.all(named.map((one) => gathering.read({ ...one, kind: "Service" })));
   const pods = await Promise.all(services.map((service) => (service === null ? [] : podsOf(gathering, service))));
   return pods.flat();
+}
+
+/** An operator may call its object ready while the pods that it made fail. */
+async function podsOfCustom(gathering: Gathering, custom: KubeObject): Promise<readonly KubeObject[]> {
+  const [{ namespace }, uid] = [nameOf(custom), textAt(custom, "metadata", "uid")];
+  if (namespace === "") return [];
+  const kinds = ["Deployment", "StatefulSet", "DaemonSet", "Pod"] as const;
+  const all = await Promise.all(kinds.map((kind) => gathering.list({ kind, namespace })));
+  const owned = all
+    .flat()
+    .filter((one) => listAt(one, "metadata", "ownerReferences").some((to) => textAt(to, "uid") === uid));
+  const [pods, workloads] = [true, false].map((isPod) => owned.filter(({ kind }) => (kind === "Pod") === isPod));
+  const below = gathering.atMost(maxServices, "workloads", workloads ?? []).map((one) => podsOf(gathering, one));
+  return [...(pods ?? []), ...(await Promise.all(below)).flat()];
 }
 
 const needed: readonly string[] = ["ConfigMap", "Secret", "PersistentVolumeClaim"] satisfies readonly NeededKind[];

@@ -19,11 +19,12 @@ interface RenderOptions {
 
 /** How many causes are shown. Nobody reads more at night. */
 const maxCausesShown = 3;
+const maxCausesWithWhy = 10;
 
 export function render(diagnosis: Diagnosis, told: RenderOptions): Message {
   const { causes, since, state, at } = diagnosis;
   const what = titleOf(diagnosis, told.cluster);
-  if (state === "well") return well(diagnosis, told, what);
+  if (causes.length === 0) return well(diagnosis, told, what);
   const failing = failingOf(diagnosis) ?? what;
   const headline = `${failing} ${state === "failing" ? "is failing" : "may be failing"}`;
   const parts: Part[] = [
@@ -34,11 +35,16 @@ export function render(diagnosis: Diagnosis, told: RenderOptions): Message {
     },
     ...(state === "unsure" && causes.length > 1 ? [{ kind: "text" as const, text: ["Possible causes:"] }] : []),
     ...causes
-      .slice(0, told.isWhole ? 10 : maxCausesShown)
+      .slice(0, told.isWhole ? maxCausesWithWhy : maxCausesShown)
       .flatMap((cause, index) => causeParts(cause, index, { ...told, isTold: isNamed(diagnosis, cause) })),
     ...toTellApart(diagnosis, told),
     ...(told.isWhole ? [] : [{ kind: "buttons" as const, buttons: [howIKnow(diagnosis, told)] }]),
   ];
+  if (causes.length > maxCausesWithWhy && told.isWhole)
+    parts.push({
+      kind: "small",
+      text: [`${causes.length - maxCausesWithWhy} more. To see them, name a namespace or a workload.`],
+    });
   if (causes.length > maxCausesShown && !told.isWhole)
     parts.push({
       kind: "small",
@@ -75,15 +81,18 @@ const isNamed = (diagnosis: Diagnosis, { on }: Ranked): boolean =>
   failingOf(diagnosis) !== null || (diagnosis.target !== null && keyOf(diagnosis.target) === keyOf(on));
 
 function well(diagnosis: Diagnosis, told: RenderOptions, what: string): Message {
-  const { rollout, risks, target } = diagnosis;
+  const { rollout, risks, target, state } = diagnosis;
   // Somebody who asks why it is down must not read that it looks well.
   const isOff = risks.some(
     ({ cause, object }) => cause === "scaled-to-zero" && target !== null && keyOf(object) === keyOf(target),
   );
-  const usual = rollout === null ? "looks well" : "is rolling out, and nothing is wrong so far";
+  const isWhole = state === "well";
+  const settled = isWhole ? "looks well" : "shows nothing wrong, but not all was read";
+  const usual =
+    rollout === null ? settled : `is rolling out, and nothing is wrong ${isWhole ? "so far" : "in what was read"}`;
   const says = isOff ? "is scaled to 0" : usual;
   const parts: Part[] = [
-    { kind: "heading", icon: isOff ? "warn" : rollout === null ? "ok" : "wait", text: `${what} ${says}` },
+    { kind: "heading", icon: isOff || !isWhole ? "warn" : rollout === null ? "ok" : "wait", text: `${what} ${says}` },
     ...(rollout === null ? [] : [{ kind: "text" as const, text: [`${upper(rollout)}.`] }]),
     { kind: "small", text: [`Looked at ${lookedAt(diagnosis)}.`] },
     ...others(diagnosis, told),
@@ -165,7 +174,7 @@ function lookedAt({ lookedAt: counts, target }: Diagnosis): string {
     const plural = word.endsWith("s") ? `${word}es` : `${word}s`;
     return count === 0 ? [] : [`${count} ${count === 1 ? word : plural}`];
   });
-  if (target !== null && !isFactKind(target.kind)) return "its condition Ready";
+  if (target !== null && !isFactKind(target.kind)) return ["its status", ...words].join(", ");
   return words.length === 0 ? "what runs there, which is nothing" : words.join(", ");
 }
 

@@ -1,0 +1,88 @@
+// Reads from a custom resource what it serves (a workload that it scales, a route's services, a Secret) and what it relies on.
+import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { type Named, nameOf } from "../named.ts";
+
+export const gatewayGroup = "gateway.networking.k8s.io";
+
+export const isRoute = (object: KubeObject): boolean =>
+  textAt(object, "apiVersion").startsWith(`${gatewayGroup}/`) && textAt(object, "kind").endsWith("Route");
+
+/** Whoever writes an object chooses what it names, and a name becomes part of a request's path. */
+export const isName = (name: string): boolean => /^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/.test(name);
+
+function named(from: KubeObject, reference: Json | undefined, defaultKind: string): readonly Named[] {
+  const kind = textAt(reference, "kind") || defaultKind;
+  const namespace =
+    kind.startsWith("Cluster") && kind !== "Cluster" ? "" : textAt(reference, "namespace") || nameOf(from).namespace;
+  const name = textAt(reference, "name");
+  return kind !== "" && isName(name) && (namespace === "" || isName(namespace)) ? [{ kind, namespace, name }] : [];
+}
+
+/** The workloads that it scales, resizes or releases. */
+export const steeredBy = (object: KubeObject): readonly Named[] => [
+  ...named(object, at(object, "spec", "scaleTargetRef"), "Deployment"),
+  ...["targetRef", "workloadRef"].flatMap((field) => named(object, at(object, "spec", field), "")),
+  ...listAt(object, "spec", "targetRefs").flatMap((one) => named(object, one, "")),
+];
+
+/** A backend with weight 0 gets no requests. */
+export const backendRefsOf = (route: KubeObject): readonly (Named & { readonly port: Json | undefined })[] =>
+  listAt(route, "spec", "rules")
+    .flatMap((rule) => listAt(rule, "backendRefs"))
+    .filter((one) => at(one, "weight") !== 0 && textAt(one, "group") === "")
+    .flatMap((one) => named(route, one, "Service").map((service) => ({ ...service, port: at(one, "port") })));
+
+/** What suffers when it fails, besides what it owns. */
+export function servedBy(object: KubeObject): readonly Named[] {
+  if (isRoute(object)) return backendRefsOf(object).map(({ port: _, ...service }) => service);
+  const secret = (name: string) => named(object, { name }, "Secret");
+  if (object.kind === "Certificate") return secret(textAt(object, "spec", "secretName"));
+  if (object.kind === "ExternalSecret") return secret(textAt(object, "spec", "target", "name") || nameOf(object).name);
+  if (object.kind === "SealedSecret") return secret(nameOf(object).name);
+  if (object.kind === "Application")
+    return listAt(object, "status", "resources").flatMap((one) => named(object, one, ""));
+  return steeredBy(object);
+}
+
+/** The kind that a reference means if it names none. */
+const defaultKinds: Readonly<Record<string, string>> = {
+  parentRefs: "Gateway",
+  issuerRef: "Issuer",
+  secretStoreRef: "SecretStore",
+  authenticationRef: "TriggerAuthentication",
+};
+const downward = ["scaleTargetRef", "targetRef", "targetRefs", "workloadRef", "backendRefs"];
+const maxDepth = 4;
+
+/** What its spec refers to by `…Ref`, `…Refs` or `dependsOn`: a Gateway, an issuer, a store, a source. */
+export function reliedOnBy(object: KubeObject): readonly Named[] {
+  const walk = (value: Json, depth: number): readonly Named[] => {
+    if (Array.isArray(value)) return value.flatMap((one) => walk(one, depth));
+    if (!isJsonObject(value) || depth > maxDepth) return [];
+    return Object.entries(value).flatMap(([key, inner]) => {
+      if (downward.includes(key)) return [];
+      if (!/Refs?$|^dependsOn$/.test(key)) return walk(inner, depth + 1);
+      const kind = key === "dependsOn" ? nameOf(object).kind : (defaultKinds[key] ?? "");
+      return (Array.isArray(inner) ? inner : [inner]).flatMap((one) => named(object, one, kind));
+    });
+  };
+  return walk(mapAt(object, "spec"), 1);
+}
+
+/** The Flux objects and the Argo CD app that say they deploy it. The namespace of an app is "" if it is not told. */
+export function appsOf(object: KubeObject): readonly Named[] {
+  const label = (key: string): string => textAt(object, "metadata", "labels", key);
+  const flux = (kind: string, group: string): Named => ({
+    kind,
+    namespace: label(`${group}.toolkit.fluxcd.io/namespace`),
+    name: label(`${group}.toolkit.fluxcd.io/name`),
+  });
+  const tracked = textAt(object, "metadata", "annotations", "argocd.argoproj.io/tracking-id").split(":")[0];
+  const app = (tracked || label("argocd.argoproj.io/instance") || label("app.kubernetes.io/instance")).split("_");
+  return [
+    flux("Kustomization", "kustomize"),
+    flux("HelmRelease", "helm"),
+    { kind: "Application", namespace: app.at(-2) ?? "", name: app.at(-1) ?? "" },
+  ].filter(({ namespace, name }) => isName(name) && (namespace === "" || isName(namespace)));
+}

@@ -1,0 +1,116 @@
+// Reads what fails from the status of any custom resource: conditions of either polarity, nested ones, and phases.
+import { memoizeWeak } from "../../../core/async/memoize.ts";
+import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { momentAt } from "../times.ts";
+
+export interface Failure {
+  /** `Programmed is False`, `its phase is Failed`. */
+  readonly what: string;
+  /** The operator's reason and message. */
+  readonly said: string;
+  readonly since: number | null;
+  /** The operator reports an error, and not that it is still at work. */
+  readonly isError: boolean;
+  /** It is about an earlier spec. */
+  readonly isOutdated: boolean;
+}
+
+/** False is bad for these, whatever else the object says. */
+const vital =
+  /^(?:Ready|Available|Healthy|Accepted|Programmed|ResolvedRefs|Synced|Reconciled|Admitted|Valid|Succeeded)$/;
+/** False is bad for these, unless the object says that it works: a part may be switched off. */
+const positive = /(?:Ready|Available|Healthy|Synced|Reconciled|Established|Succeeded|Successful|Valid|Provided)$/;
+/** True is bad for these. */
+const negative =
+  /Degraded|Fail(?:ed|ure|ing)|Error|Stalled|Conflicted|Invalid|Unhealthy|Unavailable|Unsupported|Denied|Rejected|Not(?:Ready|Available|Healthy)|^Fallback$/;
+/** `UpdateAvailable` and `NoErrors` only look like the others. */
+const neutral = /^No[A-Z]|(?:Update|Upgrade|Version)s?Available$|Failover/;
+const errorWords =
+  /Fail|Error|Invalid|Denied|Forbidden|Refused|NotFound|NotAllowed|NotPermitted|Unauthorized|Exceeded|NoMatching/;
+const resting =
+  /^(?:Suspended|Paused|Reconcil\w+Paused|ScaledObjectPaused|Stopped|Hibernated|Completed|Succeeded|VMINotExists|Disabled|NoTraffic|Cancelled)$/i;
+const badPhase =
+  /^(?:\w*Failed\w*|Failure|Failing|Errored|Error|Degraded|Invalid|Unhealthy|Unavailable|NotReady|Broken|Red)$/i;
+const goodPhase = /^(?:Ready|Running|Healthy|Available|Active|Succeeded|Completed|Bound|Enabled|Valid|Green)$/i;
+
+const phasePaths = [["phase"], ["state"], ["health"], ["health", "status"], ["operationState", "phase"]] as const;
+
+/** Gateway API keeps conditions for each parent of a route, each listener of a Gateway and each ancestor of a policy. */
+function conditionsIn(object: KubeObject): readonly { readonly condition: Json; readonly where: string }[] {
+  const nested = ["parents", "listeners", "ancestors", "ingress"].flatMap((list) =>
+    listAt(object, "status", list).flatMap((part) => {
+      const name = textAt(part, "name") || textAt(part, "parentRef", "name") || textAt(part, "ancestorRef", "name");
+      const where = name === "" ? "" : ` for ${list === "listeners" ? "the listener " : ""}${name}`;
+      return listAt(part, "conditions").map((condition) => ({ condition, where }));
+    }),
+  );
+  return [...listAt(object, "status", "conditions").map((condition) => ({ condition, where: "" })), ...nested];
+}
+
+/** It does not work on purpose: switched off or finished. */
+const isInactive = (object: KubeObject): boolean =>
+  ["suspend", "suspended", "paused"].some((field) => at(object, "spec", field) === true) ||
+  textAt(object, "metadata", "deletionTimestamp") !== "" ||
+  listAt(object, "status", "conditions").some(
+    (one) => textAt(one, "type") === "Ready" && textAt(one, "status") !== "True" && resting.test(textAt(one, "reason")),
+  );
+
+const saysSo = (condition: Json): boolean =>
+  vital.test(textAt(condition, "type")) && textAt(condition, "status") === "True";
+
+export const isWorking = (object: KubeObject): boolean =>
+  conditionsIn(object).some(({ condition }) => saysSo(condition)) ||
+  phasePaths.some((path) => goodPhase.test(textAt(object, "status", ...path)));
+
+function isFailing(condition: Json, works: boolean): boolean {
+  const [type, status, reason] = [textAt(condition, "type"), textAt(condition, "status"), textAt(condition, "reason")];
+  if (neutral.test(type) || resting.test(reason)) return false;
+  // Argo CD's conditions have no status.
+  if (negative.test(type)) return status === "True" || status === "";
+  const isError = errorWords.test(reason) && !neutral.test(reason);
+  // The Gateway API starts with `Pending`, which stays if no controller takes the object.
+  if (status === "Unknown") return vital.test(type) && (isError || (type === "Accepted" && reason === "Pending"));
+  return status === "False" && (vital.test(type) || isError || (positive.test(type) && !works));
+}
+
+/** The most telling first. */
+export const failuresOf = memoizeWeak((object: KubeObject): readonly Failure[] => {
+  if (isInactive(object)) return [];
+  const [generation, works] = [numberAt(object, 0, "metadata", "generation"), isWorking(object)];
+  const ofConditions = conditionsIn(object)
+    .filter(({ condition }) => isFailing(condition, works))
+    .map(({ condition, where }): Failure => {
+      const [type, reason] = [textAt(condition, "type"), textAt(condition, "reason")];
+      return {
+        what: `${type} is ${textAt(condition, "status") || "set"}${where}`,
+        said: [reason, textAt(condition, "message").trim()].filter((text) => text !== "").join(": "),
+        since: momentAt(condition, "lastTransitionTime") || null,
+        isError:
+          errorWords.test(reason) ||
+          (["Accepted", "ResolvedRefs"].includes(type) && reason !== "Pending") ||
+          (negative.test(type) && type !== "NotReady"),
+        isOutdated: numberAt(condition, generation, "observedGeneration") < generation,
+      };
+    });
+  const ofPhases = phasePaths.flatMap((path): readonly Failure[] => {
+    const [phase, part] = [textAt(object, "status", ...path), at(object, "status", ...path.slice(0, -1))];
+    // A sync that failed no longer matters once the app is in sync.
+    if (
+      !badPhase.test(phase) ||
+      (path[0] === "operationState" && textAt(object, "status", "sync", "status") === "Synced")
+    )
+      return [];
+    return [
+      {
+        what: `its ${path[0] === "operationState" ? "last sync" : path[0]} is ${phase}`,
+        said: ["message", "reason", "failureReason", "error"].map((field) => textAt(part, field)).find(Boolean) ?? "",
+        since:
+          momentAt(part, "finishedAt") ?? momentAt(part, "completionTimestamp") ?? momentAt(part, "lastTransitionTime"),
+        isError: true,
+        isOutdated: false,
+      },
+    ];
+  });
+  return [...ofConditions, ...ofPhases].toSorted((a, b) => Number(b.isError) - Number(a.isError));
+});

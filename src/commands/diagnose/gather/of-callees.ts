@@ -1,0 +1,143 @@
+// Follows the way from callers to the Services that they name: the pods behind these, and the policies in between.
+import { at, listAt, textAt } from "../../../core/json/json.ts";
+import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
+import { waitingInit } from "../awaited.ts";
+import { isTrue } from "../conditions.ts";
+import { containersOf } from "../containers.ts";
+import { keyOf, type Named, nameOf } from "../named.ts";
+import { type Address, addressesOf, failedCallsOf, type Sources } from "../network/addresses.ts";
+import { isNew, policiesOn } from "../network/policies.ts";
+import { isWanted } from "../pod-groups.ts";
+import type { Gathering } from "./gathering.ts";
+import { gatherOwners } from "./of-namespace.ts";
+import { gatherPodFacts } from "./of-pods.ts";
+import { podsOf } from "./pods-of.ts";
+
+const maxLogs = 30;
+const maxCallees = 15;
+/** Callers of callers: a front end, its API and their database. */
+const maxDepth = 3;
+
+export async function gatherCallees(gathering: Gathering, target: Named | null, now: number): Promise<void> {
+  const followed = new Set<string>();
+  for (let depth = 0; depth < maxDepth; depth++) {
+    const all = Map.groupBy(gathering.all("Pod").filter(isWanted), groupOf);
+    const callers = [...all].filter(([key]) => !followed.has(key)).flatMap(([, pods]) => pods.slice(0, 1));
+    for (const key of all.keys()) followed.add(key);
+    // Of a node, and beyond the first step, only what fails is followed.
+    const asked = depth > 0 || target?.kind === "Node" ? callers.filter((pod) => !isTrue(pod, "Ready")) : callers;
+    await gatherLogs(gathering, asked);
+    await follow(gathering, asked, now);
+  }
+  await gatherPeers(gathering, target, now);
+}
+
+const groupOf = (pod: KubeObject): string =>
+  `${textAt(pod, "metadata", "ownerReferences", 0, "uid") || keyOf(nameOf(pod))} ${isTrue(pod, "Ready")}`;
+
+/** A container that runs and is not ready often logs what it waits for. */
+async function gatherLogs(gathering: Gathering, pods: readonly KubeObject[]): Promise<void> {
+  const waiting = pods.flatMap((pod) => {
+    const isRunning = textAt(pod, "status", "phase") === "Running";
+    return containersOf(pod)
+      .filter(({ name, isInit, isReady, waits }) =>
+        isInit ? name === textAt(waitingInit(pod), "name") : isRunning && !isReady && waits === "",
+      )
+      .filter(
+        ({ name }) => !gathering.logs.some((one) => keyOf(one.pod) === keyOf(nameOf(pod)) && one.container === name),
+      )
+      .map(({ name }) => ({ pod: nameOf(pod), name }));
+  });
+  const some = gathering.atMost(maxLogs, "containers that are not ready", waiting);
+  await Promise.all(some.map(({ pod, name }) => gathering.log(pod, name, false)));
+}
+
+async function follow(gathering: Gathering, callers: readonly KubeObject[], now: number): Promise<void> {
+  const logs = new Map(gathering.logs.map(({ pod, container, text }) => [`${keyOf(pod)} ${container}`, text]));
+  const sources: Sources = {
+    get: (named) => gathering.get(named),
+    log: (pod, container) => logs.get(`${keyOf(nameOf(pod))} ${container}`) ?? "",
+  };
+  const outside = callers.flatMap((pod) => addressesOf(sources, pod).map((address) => ({ pod, address })));
+  // Only a namespace of that name tells `db.data` from `example.com`.
+  const isUnclear = ({ address, pod }: (typeof outside)[number]): boolean =>
+    !address.isQualified && address.service.namespace !== nameOf(pod).namespace;
+  const namespaces = outside.some(isUnclear) ? await gathering.namespaces() : [];
+  const named = outside.filter((one) => !isUnclear(one) || namespaces.includes(one.address.service.namespace));
+  const logged = callers.flatMap(
+    (pod) =>
+      failedCallsOf(sources, pod)
+        .join(" ")
+        .match(/\d+\.\d+\.\d+\.\d+/g) ?? [],
+  );
+  const services: readonly Address["service"][] = [
+    ...named
+      .toSorted((a, b) => Number(isTrue(a.pod, "Ready")) - Number(isTrue(b.pod, "Ready")))
+      .map(({ address }) => address.service),
+    ...gathering
+      .all("Service")
+      .filter((one) => logged.some((address) => address === textAt(one, "spec", "clusterIP")))
+      .map((one) => ({ ...nameOf(one), kind: "Service" as const })),
+  ];
+  const unique = [...new Map(services.map((one) => [keyOf(one), one])).values()];
+  const isFree = (one: Named): boolean =>
+    gathering.isListed("Service", one.namespace) &&
+    (gathering.get(one) === undefined || gathering.isListed("Pod", one.namespace));
+  await Promise.all([
+    ...unique.filter(isFree).map((one) => gathering.read(one)),
+    ...gathering
+      .atMost(
+        maxCallees,
+        "services that pods call",
+        unique.filter((one) => !isFree(one)),
+      )
+      .map((one) => gatherCallee(gathering, one, now)),
+  ]);
+}
+
+async function gatherCallee(gathering: Gathering, named: Address["service"], now: number): Promise<void> {
+  const service = await gathering.read(named);
+  if (service === null) return;
+  const { namespace, name } = named;
+  const [slices] = await Promise.all([
+    gathering.list({ kind: "EndpointSlice", namespace }),
+    gathering.list({ kind: "NetworkPolicy", namespace }),
+  ]);
+  const isUp = slices
+    .filter((slice) => labelsOf(slice)["kubernetes.io/service-name"] === name)
+    .flatMap((slice) => listAt(slice, "endpoints"))
+    .some((endpoint) => at(endpoint, "conditions", "ready") !== false);
+  const pods = await podsOf(gathering, service);
+  await Promise.all([
+    gatherOwners(gathering, pods),
+    ...(isUp
+      ? []
+      : [
+          gatherPodFacts(gathering, pods, now),
+          gathering.list({ kind: "Event", namespace, fieldSelector: "type=Warning" }),
+          ...(pods.length > 0 ? [] : (["Deployment", "StatefulSet", "ReplicaSet"] as const)).map((kind) =>
+            gathering.list({ kind, namespace }),
+          ),
+        ]),
+  ]);
+}
+
+/** Policies name their peers by the labels of pods and namespaces. */
+async function gatherPeers(gathering: Gathering, target: Named | null, now: number): Promise<void> {
+  const policies = gathering.all("NetworkPolicy");
+  if (policies.length === 0) return;
+  const pods = gathering.all("Pod");
+  const isSuspect = (pod: KubeObject) => (policy: KubeObject) => isNew(policy, now) || !isTrue(pod, "Ready");
+  const [inward = [], outward = []] = (["Ingress", "Egress"] as const).map((direction) => [
+    ...new Set(pods.flatMap((pod) => policiesOn({ all: () => policies }, pod, direction).filter(isSuspect(pod)))),
+  ]);
+  const isByNamespace = [...inward, ...outward].some((one) => JSON.stringify(one.spec).includes('"namespaceSelector"'));
+  const namespace = target?.namespace ?? "";
+  // Those who call the target are not known yet.
+  const kinds =
+    namespace !== "" && inward.some((one) => isNew(one, now)) ? (["Pod", "ReplicaSet", "Deployment"] as const) : [];
+  await Promise.all([
+    isByNamespace ? gathering.list({ kind: "Namespace", namespace: null }) : [],
+    ...kinds.map((kind) => gathering.list({ kind, namespace })),
+  ]);
+}

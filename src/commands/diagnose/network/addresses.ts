@@ -1,0 +1,107 @@
+// Finds the addresses of Services that a pod names in its environment, arguments, ConfigMaps and logs.
+import { type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { type Named, nameOf } from "../named.ts";
+import { needsOf } from "../needs.ts";
+
+export interface Address {
+  /** It need not exist: `host.example` may as well be outside the cluster. */
+  readonly service: Named & { readonly kind: "Service" };
+  readonly host: string;
+  readonly port: number | null;
+  /** It ends in `.svc`, so it can only mean a Service. */
+  readonly isQualified: boolean;
+  /** `The variable STOCK_URL`, as the start of a sentence. */
+  readonly source: string;
+  /** The container whose spec names it; "" for a ConfigMap or a log. */
+  readonly container: string;
+}
+
+export interface Sources {
+  get(named: Named): KubeObject | undefined;
+  log(pod: KubeObject, container: string): string;
+}
+
+const label = "[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?";
+/** A host with what stands before and after it. */
+const hostPattern = new RegExp(
+  `(://|@|lookup |ENOTFOUND |EAI_AGAIN |-h |-z |--host[= ]|host=)?(?<![\\w.$-])(${label}(?:\\.${label}){0,6})\\.?(?![\\w-])(?::(\\d{2,5})(?![\\w.:@-]))?`,
+  "g",
+);
+const hostSetting = /(?:host|hostname|addr|address|server|service|endpoint|url|uri|upstream|backend|broker)s?$/i;
+/** These say what is not called, or how others reach the pod itself. */
+const otherSetting = /no_?proxy|listen|bind|advertise|allow|origin|cors|public|external|^otel_service|^dd_service/i;
+const maxTextLength = 20_000;
+
+type Found = Omit<Address, "source" | "container">;
+
+function addressesIn(text: string, namespace: string, setting = ""): readonly Found[] {
+  if (otherSetting.test(setting)) return [];
+  // A password is no host, and must not be repeated as one.
+  const clean = text.slice(-maxTextLength).replaceAll(/:\/\/[^\s/@]{0,200}@/g, "://");
+  return [...clean.matchAll(hostPattern)].flatMap(([whole, before, host = "", port]): readonly Found[] => {
+    const labels = host.split(".");
+    const svc = labels.indexOf("svc");
+    const isQualified = svc >= 2;
+    const isHost =
+      isQualified || before !== undefined || port !== undefined || (whole === clean && hostSetting.test(setting));
+    const [name = "", place = namespace] = isQualified ? labels.slice(svc - 2, svc) : labels;
+    if (!isHost || (!isQualified && labels.length > 2) || !/^[a-z]/.test(name) || name === "localhost") return [];
+    return [
+      {
+        service: { kind: "Service", namespace: place, name },
+        host,
+        isQualified,
+        port: port === undefined ? null : Number(port),
+      },
+    ];
+  });
+}
+
+function ofContainer(container: Json, namespace: string): readonly Address[] {
+  const name = textAt(container, "name");
+  const from = (source: string) => (found: Found) => ({ ...found, source, container: name });
+  const command = [...listAt(container, "command"), ...listAt(container, "args")].join(" ");
+  return [
+    ...listAt(container, "env").flatMap((one) =>
+      addressesIn(textAt(one, "value"), namespace, textAt(one, "name")).map(
+        from(`The variable ${textAt(one, "name")}`),
+      ),
+    ),
+    ...addressesIn(command, namespace).map(from(`The command of container ${name}`)),
+  ];
+}
+
+/** Those of its spec first. */
+export function addressesOf(sources: Sources, pod: KubeObject): readonly Address[] {
+  const { namespace } = nameOf(pod);
+  const containers = [...listAt(pod, "spec", "initContainers"), ...listAt(pod, "spec", "containers")];
+  const from = (source: string) => (found: Found) => ({ ...found, source, container: "" });
+  return [
+    ...containers.flatMap((one) => ofContainer(one, namespace)),
+    ...needsOf(pod)
+      .filter(({ kind }) => kind === "ConfigMap")
+      .flatMap((map) =>
+        Object.entries(mapAt(sources.get(map), "data"))
+          .flatMap(([key, value]) => addressesIn(String(value), namespace, key))
+          .map(from(`The ConfigMap ${map.name}`)),
+      ),
+    ...addressesIn(failedCallsOf(sources, pod).join("\n"), namespace).map(from(logSource)),
+  ];
+}
+
+export const logSource = "Its log";
+
+const failedCall =
+  /refused|timed? ?out|deadline exceeded|unreachable|no route to host|no such host|reset by peer|ECONN|ENOTFOUND|EAI_AGAIN|NXDOMAIN|UnknownHost|not known|resol(?:ve|ution)|(?:not|n't|unable to|failed to) (?:connect|reach|translate)|unavailable|waiting for|bad address|no response|\b50[234]\b/i;
+
+/** The last lines of its logs that tell of a call that failed. */
+export const failedCallsOf = (sources: Sources, pod: KubeObject): readonly string[] =>
+  [...listAt(pod, "spec", "initContainers"), ...listAt(pod, "spec", "containers")].flatMap((one) =>
+    sources
+      .log(pod, textAt(one, "name"))
+      .trimEnd()
+      .split("\n")
+      .slice(-10)
+      .filter((line) => failedCall.test(line)),
+  );

@@ -1,0 +1,108 @@
+// Evaluates NetworkPolicies. They are additive: what one allows is allowed. What can't be told counts as allowed.
+import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
+import { dayMs } from "../../../core/time/duration.ts";
+import { selectorMatches } from "../../../kubernetes/selector.ts";
+import { inSameNamespace, type Port } from "../backends.ts";
+import { nameOf } from "../named.ts";
+import { momentAt } from "../times.ts";
+import type { World } from "../world.ts";
+
+export type Direction = "Ingress" | "Egress";
+
+export function policiesOn(world: Pick<World, "all">, pod: KubeObject, direction: Direction): readonly KubeObject[] {
+  if (at(pod, "spec", "hostNetwork") === true) return [];
+  return world.all("NetworkPolicy").filter((policy) => {
+    const types = listAt(policy, "spec", "policyTypes");
+    const isOfType = types.length === 0 ? direction === "Ingress" : types.includes(direction);
+    return (
+      isOfType && inSameNamespace(policy, pod) && selectorMatches(at(policy, "spec", "podSelector"), labelsOf(pod))
+    );
+  });
+}
+
+export type PeerTest = (peer: Json, policy: KubeObject) => boolean;
+
+/** Whether any rule lets such a peer use the port. A null port stands for any. */
+export const allows = (policies: readonly KubeObject[], direction: Direction, port: Port | null, isPeer: PeerTest) =>
+  policies.some((policy) =>
+    listAt(policy, "spec", direction.toLowerCase()).some((rule) => {
+      const [ports, peers] = [listAt(rule, "ports"), listAt(rule, direction === "Ingress" ? "from" : "to")];
+      return (
+        (port === null || ports.length === 0 || ports.some((one) => isPort(one, port))) &&
+        (peers.length === 0 || peers.some((peer) => isPeer(peer, policy)))
+      );
+    }),
+  );
+
+function isPort(rule: Json, { number, name, protocol }: Port): boolean {
+  const wanted = at(rule, "port");
+  if ((textAt(rule, "protocol") || "TCP") !== protocol) return false;
+  if (wanted === undefined || wanted === name) return true;
+  return typeof wanted === "number" && number >= wanted && number <= numberAt(rule, wanted, "endPort");
+}
+
+export const anybody: PeerTest = () => true;
+
+const nameLabel = "kubernetes.io/metadata.name";
+
+function selectsNamespace(world: World, selector: Json | undefined, name: string): boolean {
+  const namespace = world.get({ kind: "Namespace", namespace: "", name });
+  const keys = [
+    ...Object.keys(mapAt(selector, "matchLabels")),
+    ...listAt(selector, "matchExpressions").map((one) => textAt(one, "key")),
+  ];
+  if (namespace === undefined && keys.some((key) => key !== nameLabel)) return true;
+  return selectorMatches(selector, { ...mapAt(namespace, "metadata", "labels"), [nameLabel]: name });
+}
+
+export const thisPod =
+  (world: World, pod: KubeObject): PeerTest =>
+  (peer, policy) => {
+    if (at(peer, "ipBlock") !== undefined) return isInBlock(at(peer, "ipBlock"), textAt(pod, "status", "podIP"));
+    const [namespaces, pods] = [at(peer, "namespaceSelector"), at(peer, "podSelector")];
+    const isThere =
+      namespaces === undefined
+        ? inSameNamespace(policy, pod)
+        : selectsNamespace(world, namespaces, nameOf(pod).namespace);
+    return isThere && (pods === undefined || selectorMatches(pods, labelsOf(pod)));
+  };
+
+/** For a peer whose place is not known, such as the cluster's DNS or an ingress controller. */
+export const anybodyOutside =
+  (world: World): PeerTest =>
+  (peer, policy) => {
+    const selector = at(peer, "namespaceSelector");
+    if (selector === undefined) return at(peer, "ipBlock") !== undefined || nameOf(policy).namespace === "kube-system";
+    const others = world
+      .all("Namespace")
+      .map((one) => nameOf(one).name)
+      .filter((name) => name !== nameOf(policy).namespace);
+    return !world.isListed("Namespace", null) || others.some((name) => selectsNamespace(world, selector, name));
+  };
+
+function isInBlock(block: Json | undefined, address: string): boolean {
+  const numberOf = (text: string): number => text.split(".").reduce((sum, part) => sum * 256 + Number(part), 0);
+  const holds = (cidr: string): boolean => {
+    const [start = "", bits] = cidr.split("/");
+    const size = 2 ** (32 - Number(bits));
+    return Math.floor(numberOf(start) / size) === Math.floor(numberOf(address) / size);
+  };
+  if (!/^[\d.]+$/.test(address)) return true;
+  return holds(textAt(block, "cidr")) && !listAt(block, "except").map(String).some(holds);
+}
+
+export const changedIn = (policy: KubeObject): number =>
+  Math.max(
+    momentAt(policy, "metadata", "creationTimestamp") ?? 0,
+    ...listAt(policy, "metadata", "managedFields").map((one) => momentAt(one, "time") ?? 0),
+  );
+
+/** While nothing fails, an older policy is assumed to allow what is needed, perhaps through the network plugin's own kinds of rules. */
+export const isNew = (policy: KubeObject, now: number): boolean => now - changedIn(policy) <= dayMs;
+
+/** The one to fix: a policy with rules rather than the default that denies all, and of these the newest. */
+export function likeliest(policies: readonly KubeObject[], direction: Direction): KubeObject | undefined {
+  const hasRules = (policy: KubeObject) => Number(listAt(policy, "spec", direction.toLowerCase()).length > 0);
+  return policies.toSorted((a, b) => hasRules(b) - hasRules(a) || changedIn(b) - changedIn(a))[0];
+}

@@ -1,0 +1,83 @@
+// Puts a cause under the one that it follows from across objects: a caller under its callee, a route under its Gateway.
+// The layers of `rank.ts` can't, because both ends may fail in the same layer.
+import { minuteMs } from "../../core/time/duration.ts";
+import { hasReadyEndpoint, podsBehind } from "./backends.ts";
+import { reliedOnBy } from "./custom/references.ts";
+import { reportsOwnState } from "./custom.ts";
+import type { Finding } from "./finding.ts";
+import { keyOf, nameOf } from "./named.ts";
+import { type Call, callsOf, formatCall } from "./network/calls.ts";
+import { type Ranked, reachOf } from "./rank.ts";
+import { isReady } from "./release.ts";
+import type { World } from "./world.ts";
+
+/** What a program does when something that it needs is away. */
+const symptoms =
+  /^(?:readiness-probe-fails|container-crashes|short-of-pods|rollout-late|job-failed|(?:liveness|startup)-probe-.*|init-.*)$/;
+/** These cut off all callers although pods are ready. */
+const cutsOff = /^(?:service-(?:port|protocol)-.*|network-policy-blocks)$/;
+
+/** A caller may notice before the callee's own state shows it. */
+const slackMs = 5 * minuteMs;
+
+export function withUpstream(world: World, roots: readonly Ranked[]): readonly Ranked[] {
+  const causes = roots.filter(({ isRisk }) => !isRisk);
+  const reaches = new Map(causes.map((one) => [one, reachOf(world, one)]));
+  const callsTo = Map.groupBy(causes.length === 0 ? [] : callsOf(world), ({ service }) => keyOf(service));
+  const broken = new Map(
+    causes.map((cause) => [
+      cause,
+      [...(reaches.get(cause) ?? [])]
+        .flatMap((key) => callsTo.get(key) ?? [])
+        .filter((call) => isCutOff(world, cause, call)),
+    ]),
+  );
+  const above = new Map<Ranked, Ranked>();
+  const topOf = (one: Ranked): Ranked => {
+    const next = above.get(one);
+    return next === undefined ? one : topOf(next);
+  };
+  for (const effect of causes) {
+    const follows = (cause: Ranked): boolean =>
+      reliesOn(world, effect, cause) || (broken.get(cause) ?? []).some((call) => isEffect(effect, cause, call));
+    // Of two that need each other, the first in rank stays on top.
+    const cause = causes.find((one) => topOf(one) !== effect && follows(one));
+    if (cause !== undefined) above.set(effect, cause);
+  }
+  const below = Map.groupBy(above.keys(), topOf);
+  // A cause takes the place of its highest effect.
+  return [...new Set(roots.map(topOf))].map((root) => {
+    const calls = broken.get(root) ?? [];
+    const effects = (below.get(root) ?? []).flatMap((one): readonly Finding[] => [one, ...one.explains]);
+    const callers = [...new Map(calls.map((call) => [call.workload, call])).values()];
+    return {
+      ...root,
+      harmed: [...root.harmed, ...callers.map(({ workload }) => nameOf(workload))],
+      evidence: [...root.evidence, ...callers.slice(0, 2).map((call) => ({ says: formatCall(call), weight: 0 }))],
+      explains: [...root.explains, ...effects],
+    };
+  });
+}
+
+function isCutOff(world: World, cause: Ranked, { callee, pods }: Call): boolean {
+  if (callee === undefined || cause.harmed.some((one) => pods.some((pod) => keyOf(nameOf(pod)) === keyOf(one))))
+    return false;
+  if (cutsOff.test(cause.cause)) return true;
+  const isDown = !hasReadyEndpoint(world, callee) && !podsBehind(world, callee).some(isReady);
+  return isDown && !/^(?:autoscaler|alert|requests|helm)-/.test(cause.cause);
+}
+
+function isEffect(effect: Ranked, cause: Ranked, { harm, workload }: Call): boolean {
+  if (harm === "none" || !symptoms.test(effect.cause) || keyOf(effect.on) !== keyOf(nameOf(workload))) return false;
+  return harm === "proven" || cause.since === null || effect.since === null || cause.since <= effect.since + slackMs;
+}
+
+function reliesOn(world: World, effect: Ranked, cause: Ranked): boolean {
+  const object = world.get(effect.object);
+  if (object === undefined || !reportsOwnState(object)) return false;
+  const owner = world.controller(object);
+  // What an operator made for an object tells no more than the object, such as the requests of a Certificate.
+  return [...reliedOnBy(object), ...(owner === undefined ? [] : [nameOf(owner)])].some(
+    (one) => keyOf(one) === keyOf(cause.object),
+  );
+}
