@@ -26,25 +26,25 @@ async function targetOf(cluster: Cluster, one: KubeObject): Promise<Target> {
 
 /** Without `asked`, about the namespace. */
 async function answer(objects: readonly KubeObject[], asked?: KubeObject): Promise<string> {
-  const cluster = { ...fakeCluster(objects).cluster, lookOver: async () => ({ workloads: [], troubled: [] }) as never };
+  const { cluster } = fakeCluster(objects);
   const shop = { kind: "namespace", cluster: "test", namespace: "shop" } as const;
   const facts = await collect(cluster, new HandClock(now), asked === undefined ? shop : await targetOf(cluster, asked));
   return isRefusal(facts) ? facts.message : shown({ ...facts, signals: [] });
 }
 
-test("a custom resource is judged by its condition Ready, and never by a guess", async () => {
+test("a custom resource is judged by its status, and never by a guess", async () => {
   const about = (one: KubeObject) => answer([one], one);
   assert.match(await about(kafka()), /is failing: Kafka events is not ready.*No quorum/);
   assert.match(await about(kafka({ lastTransitionTime: ago(2) })), /may be failing: Kafka events is not ready yet/);
-  assert.match(await about(kafka({ status: "True" })), /looks well.*Looked at its condition Ready/);
+  assert.match(await about(kafka({ status: "True" })), /looks well.*Looked at its status/);
   for (const one of [kafka({ type: "Other" }), kafka({ status: "Unknown" }), kafka({}, { paused: true })])
     assert.match(await about(one), /^diagnose can't judge/);
 });
 
-test("of a namespace, degraded Rollouts are found, and custom resources that have a warning", async () => {
+test("of a namespace, degraded Rollouts are found, and custom resources that fail", async () => {
   const involvedObject = { apiVersion: "kafka.strimzi.io/v1beta2", kind: "Kafka", namespace: "shop", name: "events" };
   const warning = object("v1", "Event", "events.1", { type: "Warning", involvedObject });
-  assert.match(await answer([kafka(), warning]), /Kafka events is not ready/);
+  assert.match(await answer([kafka()]), /Kafka events is not ready/);
   assert.match(await answer([kafka({ status: "True" }), warning, rollout({ phase: "Healthy" })]), /looks well/);
   assert.match(await answer([rollout(aborted)]), /revision 2 was aborted.*error-rate failed/);
   assert.match(await answer([rollout({ phase: "Degraded" })]), /"abort test:shop\/rollout\/web"/);

@@ -1,12 +1,13 @@
-// Corrects the `status` overview for Deployments whose pods an Argo Rollout runs.
+// Gives `status` a row for an Argo Rollout, or adds it to the row of the Deployment whose pods it runs.
 // The watch caches hold no Rollouts, so these are read on demand.
 
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
-import { numberAt } from "../../../core/json/json.ts";
+import { at, numberAt } from "../../../core/json/json.ts";
 import { typedName } from "../../../core/kube/kube.ts";
 import type { Cluster, Overview, OverviewScope, WorkloadHealth, WorkloadRow } from "../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { formatRolloutState, rolloutState } from "../../../kubernetes/argo-rollout.ts";
+import { imagesOf } from "../../../kubernetes/history.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { isDeployment, listReferringRollouts, refersTo } from "../../../kubernetes/live/workload-ref.ts";
 
@@ -24,6 +25,8 @@ export function rowsToCheck({ workloads, rolloutNamespaces }: Overview, scope: O
 export interface WithRollouts {
   readonly overview: Overview;
   readonly notes: readonly string[];
+  /** The uids of the Rollouts that were added to a row. */
+  readonly counted: ReadonlySet<string>;
 }
 
 export async function withRollouts(cluster: Cluster, overview: Overview, scope: OverviewScope): Promise<WithRollouts> {
@@ -38,13 +41,30 @@ export async function withRollouts(cluster: Cluster, overview: Overview, scope: 
       return rollouts.map(({ ref }) => `${typedName(ref)} runs the pods of Deployment ${row.object.name}.`);
     });
   });
-  if (found.size === 0) return { overview, notes: notes.flat() };
+  const counted = new Set([...found.values()].flat().map(({ ref }) => ref.uid));
+  if (found.size === 0) return { overview, counted, notes: notes.flat() };
   const workloads = overview.workloads.map((row) => (found.get(row) ?? []).reduce(addRollout, row));
   const pods = scope.kind === "workload" ? await withTheirPods(cluster, overview, [...found.values()].flat()) : {};
-  return { overview: { ...overview, workloads, ...pods }, notes: notes.flat() };
+  return { overview: { ...overview, workloads, ...pods }, counted, notes: notes.flat() };
 }
 
 const countOf = ({ object }: Live, field: string): number => numberAt(object, 0, "status", field);
+
+export function rolloutRow(rollout: Live): WorkloadRow {
+  const none = {
+    desired: 0,
+    ready: 0,
+    updated: 0,
+    available: 0,
+    health: "scaled-to-zero",
+    says: "scaled to 0",
+  } as const;
+  const images = imagesOf(at(rollout.object, "spec", "template"));
+  return addRollout(
+    { ...none, images, object: rollout.ref, paused: rolloutState(rollout.object).isPausedByHand },
+    rollout,
+  );
+}
 
 function addRollout(row: WorkloadRow, rollout: Live): WorkloadRow {
   const [desired, available] = [numberAt(rollout.object, 1, "spec", "replicas"), countOf(rollout, "availableReplicas")];

@@ -160,7 +160,9 @@ function meantBy(world: World, autoscaler: KubeObject): Named | undefined {
 }
 
 const isLeftOver = (world: World, autoscaler: KubeObject, said: string): boolean =>
-  /not found/.test(said) && meantBy(world, autoscaler) === undefined;
+  /not found/.test(said) &&
+  (world.target === null || keyOf(world.target) !== keyOf(nameOf(autoscaler))) &&
+  meantBy(world, autoscaler) === undefined;
 
 const unable: Cause = {
   slug: "autoscaler-cannot-scale",

@@ -1,5 +1,8 @@
 // Lists all diagnosis cases. Every cause has at least one.
+
+import { callCases } from "./calls.ts";
 import type { Case } from "./case.ts";
+import { conditionCases } from "./conditions.ts";
 import { containerCases } from "./containers.ts";
 import { customCases } from "./custom.ts";
 import { endedCases } from "./ended.ts";
@@ -33,6 +36,8 @@ export const cases: readonly Case[] = [
   ...customCases,
   ...scalingCases,
   ...serviceCases,
+  ...callCases,
+  ...conditionCases,
   ...ingressCases,
   ...riskCases,
   ...signalCases,

@@ -112,7 +112,12 @@ export const scalingCases: readonly Case[] = [
     facts: scaled([limited("TooManyReplicas")], 140),
     near: scaled([limited("TooFewReplicas")], 10),
   },
-  { cause: "autoscaler-without-target", facts: scaled([gone], 0, "shop"), near: scaled([]) },
+  { cause: "autoscaler-cannot-scale", facts: scaled([gone], 0, "shop"), near: scaled([]) },
+  {
+    cause: "autoscaler-without-target",
+    facts: factsOf(scaled([gone], 0, "shop").objects.filter(({ kind }) => kind === "HorizontalPodAutoscaler")),
+    near: scaled([]),
+  },
   {
     cause: "api-unavailable",
     facts: factsOf([...around, autoscaler([inactive(noMetrics)]), api("False")]),

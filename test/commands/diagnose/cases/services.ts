@@ -66,8 +66,11 @@ const log = (text: string) => ({
   logs: [{ pod: { kind: "Pod", namespace: "shop", name: "checkout-1-a" }, container: "app", text }],
 });
 const noName = log("Error: getaddrinfo EAI_AGAIN payments.shop.svc\n");
-const egress = (port: number) =>
-  factsOf([...around, lost, policy(60, { policyTypes: ["Egress"], egress: [{ ports: [{ port }] }] })], noName);
+const egress = (port: number, protocol = "UDP") =>
+  factsOf(
+    [...around, lost, policy(60, { policyTypes: ["Egress"], egress: [{ ports: [{ port, protocol }] }] })],
+    noName,
+  );
 
 const dns = (ready: boolean): KubeObject => {
   const whole = pod("coredns-1", { status: { ready } });
@@ -111,6 +114,7 @@ export const serviceCases: readonly Case[] = [
     near: denied(9, { ...opened, metadata: { ...(opened.metadata as JsonObject), name: "open" } }),
   },
   { cause: "network-policy-blocks-dns", facts: egress(443), near: egress(53) },
+  { cause: "network-policy-blocks-dns", facts: egress(53, "TCP"), near: egress(53) },
   {
     cause: "dns-down",
     facts: factsOf([...around, lost, dns(false)], noName),

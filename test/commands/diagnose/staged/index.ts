@@ -1,5 +1,6 @@
 // Lists the faults staged on the real test cluster, and the reason for each cause that is not staged.
 import { sparkCauses } from "../../../../src/commands/diagnose/causes/spark.ts";
+import { callFaults } from "./calls.ts";
 import { containerFaults } from "./containers.ts";
 import { endedFaults } from "./ended.ts";
 import type { Fault } from "./fault.ts";
@@ -15,6 +16,7 @@ import { workloadFaults } from "./workloads.ts";
 export const faults: readonly Fault[] = [
   ...containerFaults,
   ...serviceFaults,
+  ...callFaults,
   ...ingressFaults,
   ...refusedFaults,
   ...schedulingFaults,
@@ -33,6 +35,12 @@ export const notStaged: Readonly<Record<string, string>> = {
   "argo-rollout-degraded":
     "The controller of Argo Rollouts runs only in test/contracts/rollouts.real.ts, which tries it.",
   "custom-resource-not-ready": "An operator writes its condition, and the test bed has none.",
+  "custom-resource-settling": "An operator writes its condition, and the test bed has none.",
+  "workload-controller-fails": "KEDA or the like writes its condition, and the test bed has none.",
+  "route-not-served": "A controller of the Gateway API writes its conditions, and the test bed has none.",
+  "route-target-missing": "The control plane of these faults does not serve the Gateway API.",
+  "ingress-rejected": "An ingress controller writes its event, and the test bed has none.",
+  "helm-release-stuck": "It goes by the age of a Secret as the API server tells it, which takes ten real minutes.",
   "volume-resize-waits": "A CSI driver's resizer writes its conditions, and the test bed has none.",
   "load-balancer-fails": "A cloud's controller manager writes its event, and the test bed has none.",
   "certificate-not-issued": "The test bed has no cert-manager.",

@@ -99,7 +99,7 @@ export const workloadFaults: readonly Fault[] = [
   scaled("autoscaler-blind", /external metric/, { metric: queue }),
   scaled("autoscaler-needs-requests", /container app requests no memory/, { container: {} }),
   scaled("autoscaler-at-maximum", /memory is at 90 %; the target is 50 %/, { uses: "90Mi" }),
-  scaled("autoscaler-without-target", /Deployment gone, which does not exist/, { target: "gone" }),
+  scaled("autoscaler-cannot-scale", /can't scale the Deployment gone/, { target: "gone" }),
   {
     ...scaled("api-unavailable", /external.metrics.k8s.io does not answer.*ServiceNotFound/, { metric: queue }),
     last: [

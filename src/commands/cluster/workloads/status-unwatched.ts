@@ -1,0 +1,101 @@
+// Reads for `status` what the watch caches do not hold: Jobs, CronJobs, Spark applications and Rollouts.
+
+import type { Cluster, Overview, OverviewScope } from "../../../core/ports/clusters.ts";
+import type { Ports } from "../../../core/ports/index.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
+import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
+import { listerOf } from "../../../kubernetes/live/list.ts";
+import { applications } from "../../../kubernetes/spark/application.ts";
+import { rolloutRow, rowsToCheck, withRollouts } from "./status-rollouts.ts";
+import { type FailedRun, failedJobs, failedSparkRuns } from "./status-runs.ts";
+
+export interface Completed {
+  readonly overview: Overview;
+  readonly notes: readonly string[];
+  readonly failed: readonly FailedRun[];
+  /** The kinds that were not read, or only in part. */
+  readonly unread: readonly string[];
+}
+
+export interface Asked {
+  readonly cluster: Cluster;
+  readonly scope: OverviewScope;
+  readonly overview: Overview;
+  readonly context: CommandContext;
+}
+
+/** `status` must also answer while a cluster hangs. */
+const timeoutMs = 2_000;
+
+const kinds = {
+  Jobs: "jobs.batch",
+  CronJobs: "cronjobs.batch",
+  "Spark applications": applications,
+  Rollouts: rolloutResource,
+} as const;
+
+/** An overview is the same object for a second at most, and so is what was read beside it, for each reader. */
+const kept = new WeakMap<Overview, Map<string, Completed>>();
+const readerOf = ({ person, stepOf }: CommandContext): string => JSON.stringify([person, stepOf]);
+
+/** Returns null if that needs a request. */
+export function completedNow({ scope, overview, context }: Asked): Completed | null {
+  const isWatched = scope.kind === "workload" && scope.object.kind.kind !== "Rollout";
+  const isWhole = !overview.live || (isWatched && rowsToCheck(overview, scope).length === 0);
+  return isWhole
+    ? { overview, notes: [], failed: [], unread: [] }
+    : (kept.get(overview)?.get(readerOf(context)) ?? null);
+}
+
+export async function completed(ports: Pick<Ports, "clock" | "checks">, asked: Asked): Promise<Completed> {
+  const { overview, context } = asked;
+  const known = completedNow(asked);
+  if (known !== null) return known;
+  const over = new AbortController();
+  const late = ports.clock.wait(timeoutMs, over.signal).then(() => null);
+  const found = await Promise.race([read(ports, asked), late]).finally(() => over.abort());
+  if (found === null) return { overview, notes: [], failed: [], unread: ["Jobs", "Rollouts"] };
+  kept.set(overview, (kept.get(overview) ?? new Map()).set(readerOf(context), found));
+  return found;
+}
+
+async function read({ checks }: Pick<Ports, "checks">, { cluster, scope, overview }: Asked): Promise<Completed | null> {
+  const only = scope.kind === "workload" ? scope.object : null;
+  if (only !== null && only.kind.kind !== "Rollout")
+    return { ...(await withRollouts(cluster, overview, scope)), failed: [], unread: [] };
+  const namespace = scope.kind === "namespace" ? scope.namespace : (only?.namespace ?? null);
+  const list = await listerOf({ ...cluster, list: cluster.shared.list }, namespace);
+  if (isRefusal(list)) return null;
+  const unread: string[] = [];
+  const all = async (word: keyof typeof kinds) => {
+    if (only !== null && word !== "Rollouts") return [];
+    const { items, gaps } = await list(
+      kinds[word],
+      only === null ? {} : { fieldSelector: `metadata.name=${only.name}` },
+    );
+    if (gaps.length > 0) unread.push(word);
+    return items;
+  };
+  const [corrected, jobs, crons, apps, rollouts] = await Promise.all([
+    withRollouts(cluster, overview, scope),
+    all("Jobs"),
+    all("CronJobs"),
+    all("Spark applications"),
+    all("Rollouts"),
+  ]);
+  // A rule may hide an object from `status` by its kind or its name.
+  const isShown = ({ object }: Pick<FailedRun, "object">) =>
+    checks.denies("status", [{ kind: "object", object }]) === null;
+  const failed = [...failedJobs(jobs, crons), ...failedSparkRuns(apps)];
+  const rows = rollouts.filter(({ ref }) => !corrected.counted.has(ref.uid)).map(rolloutRow);
+  const [shownRuns, shownRows] = [failed.filter(isShown), rows.filter(isShown)];
+  const isHidden = shownRuns.length < failed.length || shownRows.length < rows.length;
+  const workloads = [...corrected.overview.workloads, ...shownRows];
+  return {
+    overview: shownRows.length === 0 ? corrected.overview : { ...corrected.overview, workloads },
+    notes: corrected.notes,
+    failed: shownRuns,
+    unread: [...unread.sort(), ...(isHidden ? ["what a policy rule hides from you"] : [])],
+  };
+}
