@@ -38,8 +38,8 @@ interface Options {
 
 /** Of selectors, only the terms `KEY=VALUE` are looked at. */
 function isSelected(object: KubeObject, { labelSelector = "", fieldSelector = "" }: ListQuery): boolean {
-  const holds = (selector: string, valueOf: (key: string) => unknown) =>
-    [...selector.matchAll(/([\w./-]+)=([^,]*)/g)].every(([, key = "", value]) => valueOf(key) === value);
+  const holds = (selector: string, read: (key: string) => unknown) =>
+    [...selector.matchAll(/([\w./-]+)=([^,]*)/g)].every(([, key = "", value]) => read(key) === value);
   return (
     holds(labelSelector, (key) => labelsOf(object)[key]) &&
     holds(fieldSelector, (key) => textAt(object, ...key.split(".")))
