@@ -70,6 +70,7 @@ const diagnosed = [
   ...apps,
   ...usage,
   log,
+  "persistentvolumes",
   "storageclasses.storage.k8s.io",
   "ingressclasses.networking.k8s.io",
   "mutatingwebhookconfigurations.admissionregistration.k8s.io",

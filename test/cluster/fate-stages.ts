@@ -102,11 +102,13 @@ const gated = {
     'corresponding condition of pod readiness gate "{{ (index .spec.readinessGates 0).conditionType }}" does not exist.',
 };
 
-function alive({ waits, ended, unready, isOfSidecar }: PodFate) {
-  const unreadyReason = waits || unready === "probe" ? notReady : undefined;
+function alive({ waits, ended, unready, isOfSidecar, runsInit, isHalfDone }: PodFate) {
+  const unreadyReason = waits || unready === "probe" || unready === "startup" ? notReady : undefined;
   const container = {
     ...running("$container"),
     ready: unreadyReason === undefined,
+    ...(unready === "startup" && { started: false }),
+    ...(isHalfDone && { started: false, state: terminated({ exitCode: 0, reason: "Completed" }) }),
     ...(waits && { started: false, state: { waiting: { reason: waits[0], message: waits[1] } } }),
     ...(ended && { restartCount: waits ? 3 : 1, lastState: terminated(ended) }),
   };
@@ -121,7 +123,14 @@ function alive({ waits, ended, unready, isOfSidecar }: PodFate) {
       condition("ContainersReady", unreadyReason),
       condition("Ready", unready === "gate" ? gated : unreadyReason),
     ],
-    initContainerStatuses: isOfSidecar ? [container] : [],
-    containerStatuses: [isOfSidecar ? running("(index .spec.containers 0)") : container],
+    initContainerStatuses: isOfSidecar
+      ? [container]
+      : runsInit
+        ? [{ ...running("(index .spec.initContainers 0)"), ready: false }]
+        : [],
+    containerStatuses: [
+      isOfSidecar ? running("(index .spec.containers 0)") : container,
+      ...(isHalfDone ? [running("(index .spec.containers 1)")] : []),
+    ],
   };
 }

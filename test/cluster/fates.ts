@@ -10,7 +10,11 @@ export interface PodFate {
   readonly ended?: { readonly exitCode: number; readonly reason: string; readonly message?: string };
   readonly fails?: readonly [reason: string, message: string];
   /** What keeps a pod that runs from being ready. */
-  readonly unready?: "probe" | "gate";
+  readonly unready?: "probe" | "startup" | "gate";
+  /** Its only init container does not end. */
+  readonly runsInit?: true;
+  /** Its first container has ended well, and its second one runs. */
+  readonly isHalfDone?: true;
   /** It happens to the pod's only init container, a sidecar. */
   readonly isOfSidecar?: true;
   readonly events?: readonly KubeletEvent[];
@@ -73,6 +77,11 @@ export const podFates = {
   creating: creating(),
   exits: backsOff(error),
   "exits-once": { ended: error },
+  "exits-cleanly": backsOff({ exitCode: 0, reason: "Completed" }),
+  "init-runs": { waits: ["PodInitializing", ""], runsInit: true },
+  "first-ends": { unready: "probe", isHalfDone: true },
+  "no-cpus": { waits: ["PreStartHookError", "not enough cpus available to satisfy request"] },
+  "no-cgroup": creating(warning("FailedCreatePodContainer", "unable to ensure pod container exists: no space left")),
   "out-of-memory": backsOff(outOfMemory),
   "out-of-memory-once": { ended: outOfMemory },
   "no-command": backsOff(
@@ -99,6 +108,7 @@ export const podFates = {
     ...backsOff(killed, unhealthy("Liveness"), ["Normal", "Killing", `Init container ${name} failed liveness probe`]),
     isOfSidecar: true,
   },
+  "startup-fails": { unready: "startup", events: [unhealthy("Startup")] },
   "readiness-fails": { unready: "probe", events: [unhealthy("Readiness")] },
   "readiness-fails-once": { events: [unhealthy("Readiness")] },
   "readiness-refused": { unready: "probe", events: [unhealthy("Readiness", refused)] },
@@ -116,6 +126,7 @@ export const podFates = {
   "no-address": creating(noAddress),
   "no-address-once": { events: [noAddress] },
 
+  "invalid-name": { waits: ["InvalidImageName", `couldn't parse image name "${image}": invalid reference format`] },
   "pull-not-found": notPulled(`${image}: not found`),
   "pull-denied": notPulled(answered("401 Unauthorized")),
   "pull-limited": notPulled(answered("429 Too Many Requests")),
@@ -126,6 +137,7 @@ export const podFates = {
   evicted: evicted("The node was low on resource: memory. Threshold quantity: 100Mi, available: 51200Ki. "),
   "over-disk-limit": evicted("Pod ephemeral local storage usage exceeds the total limit of containers 1Gi. "),
   "over-deadline": ends("DeadlineExceeded", "Pod was active on the node longer than the specified deadline"),
+  preempted: ends("Preempting", "Preempted in order to admit critical pod"),
   "shut-down": ends("Terminated", "Pod was terminated in response to imminent node shutdown."),
   rejected: {
     fails: [

@@ -14,8 +14,10 @@ export function recentChangeEvidence(object: KubeObject, since: number | null): 
     .filter((one) => textAt(one, "subresource") === "")
     .map((one) => ({ at: momentAt(one, "time") ?? 0, by: textAt(one, "manager") }));
   const last = changes.toSorted((a, b) => b.at - a.at || (a.by < b.by ? -1 : 1))[0];
-  const before = last === undefined ? null : minutesBefore(last.at, since);
-  return last === undefined || before === null ? [] : [{ says: `${last.by} changed it ${before}.`, weight: 10 }];
+  // Whoever creates an object is its first manager. The two times are whole seconds, and may differ by one.
+  if (last === undefined || last.at <= (momentAt(object, "metadata", "creationTimestamp") ?? 0) + 1_000) return [];
+  const before = minutesBefore(last.at, since);
+  return before === null ? [] : [{ says: `${last.by} changed it ${before}.`, weight: 10 }];
 }
 
 /** “4 minutes before”; null where it was later, or too long ago. */

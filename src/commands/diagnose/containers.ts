@@ -1,23 +1,37 @@
 // Reads a pod's containers, each with its spec and status, and decides whether one is failing.
 import { at, isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import { hourMs, minuteMs } from "../../core/time/duration.ts";
+import { dayMs, hourMs, minuteMs } from "../../core/time/duration.ts";
 import { momentAt } from "./times.ts";
 
 export interface Container {
   readonly name: string;
+  /** Sidecars are init containers too. */
   readonly isInit: boolean;
+  /** An init container with restartPolicy Always, which runs as long as the pod. */
+  readonly isSidecar: boolean;
   readonly spec: Json;
+  /** What the kubelet applies. During a resize in place, the spec has what is only asked for. */
+  readonly resources: Json | undefined;
+  /** `unreported`: the kubelet has written no state. */
+  readonly state: "waiting" | "running" | "terminated" | "unreported";
+  readonly runsSince: number | null;
+  /** False until its startup probe has passed. */
+  readonly isStarted: boolean;
   readonly isReady: boolean;
   readonly restarts: number;
   /** The waiting reason, with its message in `waitsBecause`; "" if the container is not waiting. */
   readonly waits: string;
   readonly waitsBecause: string;
-  /** The last termination, of this run or the one before; null if it never terminated, or exited cleanly. */
+  /** The last termination, of this run or the one before; null if it never terminated. */
+  readonly lastEnd: Ending | null;
+  /** The same, but null if it exited cleanly. */
   readonly end: Ending | null;
+  /** When the kubelet took the pod. */
+  readonly podStart: number | null;
 }
 
-interface Ending {
+export interface Ending {
   readonly reason: string;
   readonly exitCode: number;
   readonly message: string;
@@ -37,19 +51,30 @@ export function containersOf(pod: KubeObject): readonly Container[] {
   return found;
 }
 
+const states = ["waiting", "running", "terminated"] as const;
+
 function some(pod: KubeObject, specs: string, statuses: string): readonly Container[] {
   return listAt(pod, "spec", specs).map((spec) => {
     const name = textAt(spec, "name");
     const status = listAt(pod, "status", statuses).find((one) => textAt(one, "name") === name);
+    const isInit = specs === "initContainers";
+    const lastEnd = endingOf(status);
     return {
       name,
       spec,
-      isInit: specs === "initContainers",
+      isInit,
+      isSidecar: isInit && textAt(spec, "restartPolicy") === "Always",
+      resources: at(status, "resources", "limits") === undefined ? at(spec, "resources") : at(status, "resources"),
+      state: states.find((state) => isJsonObject(at(status, "state", state))) ?? "unreported",
+      runsSince: momentAt(status, "state", "running", "startedAt"),
+      isStarted: at(status, "started") !== false,
       isReady: at(status, "ready") === true,
       restarts: numberAt(status, 0, "restartCount"),
       waits: textAt(status, "state", "waiting", "reason"),
       waitsBecause: textAt(status, "state", "waiting", "message"),
-      end: endingOf(status),
+      lastEnd,
+      end: lastEnd?.exitCode === 0 && lastEnd.reason !== "OOMKilled" ? null : lastEnd,
+      podStart: momentAt(pod, "status", "startTime"),
     };
   });
 }
@@ -57,28 +82,52 @@ function some(pod: KubeObject, specs: string, statuses: string): readonly Contai
 function endingOf(status: Json | undefined): Ending | null {
   const ended = [at(status, "state", "terminated"), at(status, "lastState", "terminated")].find(isJsonObject);
   if (ended === undefined) return null;
-  const exitCode = numberAt(ended, 0, "exitCode");
-  const reason = textAt(ended, "reason");
-  if (exitCode === 0 && reason !== "OOMKilled") return null;
   return {
-    reason,
-    exitCode,
+    reason: textAt(ended, "reason"),
+    exitCode: numberAt(ended, 0, "exitCode"),
     message: textAt(ended, "message").trim(),
-    startedAt: momentAt(ended, "startedAt"),
+    // A container that never started has the year 1970 here.
+    startedAt: momentAt(ended, "startedAt") || null,
     finishedAt: momentAt(ended, "finishedAt"),
   };
 }
 
-/** Whether a container fails now, and not only once some days ago. */
+/** `container app`, `init container migrate` or `sidecar proxy`. */
+export const containerText = ({ name, isInit, isSidecar }: Container): string =>
+  `${isSidecar ? "sidecar" : isInit ? "init container" : "container"} ${name}`;
+
+/** The program did not end by itself: its node restarted, or the kubelet restarted all containers of the pod. */
+export const isLost = ({ reason }: Ending): boolean =>
+  ["Unknown", "ContainerStatusUnknown", "RestartingAllContainers"].includes(reason);
+
+/** How long the run lasted; 0 if unknown. */
+export const lengthOf = ({ startedAt, finishedAt }: Ending): number =>
+  startedAt === null || finishedAt === null ? 0 : finishedAt - startedAt;
+
+/** Whether a container fails now or again and again, and not only once some days ago. */
 export function isFailing(container: Container, now: number): boolean {
-  if (container.isReady && container.restarts < 3) return false;
-  if (!container.isReady) return container.waits !== "" || container.end !== null;
-  const ended = container.end?.finishedAt ?? 0;
-  return now - ended < recentMs;
+  const { state, isReady, end, lastEnd } = container;
+  if (state === "waiting") return true;
+  if (state !== "running") return end !== null;
+  if (lastEnd === null || isLost(lastEnd)) return false;
+  const upMs = now - (lastEnd.finishedAt ?? 0);
+  return (!isReady && upMs < recentMs) || keepsEnding(container, lastEnd, now);
 }
 
-/** A container that has run this long since its last termination is healthy again. */
+/** A container that ended soon after each start is healthy again when it has run this long. */
 const recentMs = 10 * minuteMs;
+
+/** True for a running container that is likely to end again, as one with a memory leak does. */
+function keepsEnding({ restarts, podStart }: Container, last: Ending, now: number): boolean {
+  const [upMs, ranMs] = [now - (last.finishedAt ?? 0), lengthOf(last)];
+  // The restarts before so long a run say nothing about this one.
+  if (ranMs > dayMs) return false;
+  if (last.reason === "OOMKilled" && restarts >= 2 && upMs < hourMs) return true;
+  if (restarts < 3) return false;
+  if (upMs < (restarts >= 20 ? 3 * recentMs : recentMs)) return true;
+  const isDaily = now - (podStart ?? 0) < restarts * dayMs;
+  return isDaily && upMs < 2 * ranMs;
+}
 
 const youngMs = 2 * hourMs;
 
@@ -86,8 +135,8 @@ const youngMs = 2 * hourMs;
  * Estimates when a running container first terminated: the status has only the last termination and the restart count.
  * Returns null for an older pod, whose restarts may be from last week.
  */
-export function firstEndOf(pod: KubeObject, { waits, restarts, end }: Container): number | null {
-  const [start, last] = [momentAt(pod, "status", "startTime"), end?.finishedAt ?? null];
+export function firstEndOf({ waits, restarts, lastEnd, podStart: start }: Container): number | null {
+  const last = lastEnd?.finishedAt ?? null;
   if (start === null || last === null || waits !== "" || restarts < 2 || last - start > youngMs) return null;
   return start + Math.round((last - start) / restarts / 1_000) * 1_000;
 }

@@ -1,11 +1,11 @@
 // Finds workloads whose pods the API server refuses to create, with its error message.
-import { numberAt, textAt } from "../../core/json/json.ts";
+import { at, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { conditionIn } from "./conditions.ts";
 import { nameOf } from "./named.ts";
-import { type Release, releaseOf } from "./release.ts";
-import { earliest } from "./times.ts";
+import { type DependsOn, type Release, releaseOf } from "./release.ts";
+import { earliest, momentAt } from "./times.ts";
 import { firstSeen, lastSeen, type World } from "./world.ts";
 
 export interface Uncreated {
@@ -15,28 +15,29 @@ export interface Uncreated {
   readonly said: string;
   readonly since: number | null;
   readonly missing: number;
-  /** The release whose pods are refused, if it began with it. */
-  readonly release: Release | null;
+  /** The release whose pods are refused, if it began with it and changed what the refusal depends on. */
+  readonly release: (dependsOn?: DependsOn) => Release | null;
 }
 
 /** Controllers back off to one retry every 17 minutes (client-go's default rate limiter). */
 const retryMs = 20 * minuteMs;
 
 export function uncreated(world: World): readonly Uncreated[] {
-  const found = ["ReplicaSet", "StatefulSet", "DaemonSet", "Job"].flatMap(world.all).flatMap((controller) => {
-    const missing = missingOf(controller);
-    const told = missing > 0 ? refusalOf(world, controller) : null;
-    if (told === null) return [];
-    return [
-      { ...told, missing, workload: world.workload(controller), release: releaseOf(world, controller, told.since) },
-    ];
-  });
+  const found = ["ReplicaSet", "StatefulSet", "DaemonSet", "Job", "CronJob"]
+    .flatMap(world.all)
+    .flatMap((controller) => {
+      const missing = missingOf(controller);
+      const told = missing > 0 ? refusalOf(world, controller) : null;
+      if (told === null) return [];
+      const release = (dependsOn?: DependsOn) => releaseOf(world, controller, told.since, dependsOn);
+      return [{ ...told, missing, workload: world.workload(controller), release }];
+    });
   const known = new Set(found.map(({ workload }) => workload));
   // A Deployment repeats what its ReplicaSets say, which may not have been read.
   const alone = world.all("Deployment").flatMap((workload): readonly Uncreated[] => {
     const failure = known.has(workload) ? null : conditionIn(workload, "ReplicaFailure");
     if (failure?.isTrue !== true || failure.message === "") return [];
-    return [{ workload, said: failure.message, since: failure.since, missing: 1, release: null }];
+    return [{ workload, said: failure.message, since: failure.since, missing: 1, release: () => null }];
   });
   return [...found, ...alone];
 }
@@ -50,9 +51,15 @@ function missingOf(controller: KubeObject): number {
       ] as const;
       return numberAt(controller, 0, ...wanted) - numberAt(controller, 0, ...there);
     }
+    case "CronJob":
+      return at(controller, "spec", "suspend") === true ? 0 : 1;
     case "Job": {
       const isOver = ["Complete", "Failed", "Suspended"].some((type) => conditionIn(controller, type)?.isTrue === true);
-      return isOver ? 0 : numberAt(controller, 1, "spec", "parallelism") - numberAt(controller, 0, "status", "active");
+      const left =
+        numberAt(controller, Infinity, "spec", "completions") - numberAt(controller, 0, "status", "succeeded");
+      return isOver
+        ? 0
+        : Math.min(left, numberAt(controller, 1, "spec", "parallelism")) - numberAt(controller, 0, "status", "active");
     }
     default:
       return numberAt(controller, 1, "spec", "replicas") - numberAt(controller, 0, "status", "replicas");
@@ -61,9 +68,15 @@ function missingOf(controller: KubeObject): number {
 
 function refusalOf(world: World, controller: KubeObject): Pick<Uncreated, "said" | "since"> | null {
   const failure = conditionIn(controller, "ReplicaFailure");
+  const scheduled = momentAt(controller, "status", "lastScheduleTime") ?? 0;
   const told = world
     .events(nameOf(controller))
-    .filter((event) => textAt(event, "reason") === "FailedCreate" && world.at - lastSeen(event) < retryMs);
+    .filter((event) => textAt(event, "reason") === "FailedCreate" && world.at - lastSeen(event) < retryMs)
+    // A CronJob that has started a Job since is past it, and one that finds its Job already there has started it.
+    .filter(
+      (event) =>
+        lastSeen(event) > scheduled && !/^Error creating job: .* already exists/.test(textAt(event, "message")),
+    );
   const since = earliest([...told.map(firstSeen), failure?.since ?? null]);
   if (failure?.isTrue === true && failure.message !== "") return { said: failure.message, since };
   const [last] = told;
@@ -72,4 +85,7 @@ function refusalOf(world: World, controller: KubeObject): Pick<Uncreated, "said"
 
 /** Without what the controller puts before it: “Error creating: ”, “create Pod web-0 in StatefulSet web failed error: ”. */
 const bare = (message: string): string =>
-  message.replace(/^(?:Error creating: |create Pod \S+ in StatefulSet \S+ failed error: )/i, "");
+  message.replace(
+    /^(?:Error creating(?: job)?: |create (?:Claim \S+ for )?Pod \S+ in StatefulSet \S+ failed error: )/i,
+    "",
+  );

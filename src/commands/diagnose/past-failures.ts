@@ -1,7 +1,7 @@
 // Recognizes failed Jobs and pods that no longer matter, so that the diagnosis skips them.
-import { textAt } from "../../core/json/json.ts";
+import { numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import { dayMs } from "../../core/time/duration.ts";
+import { dayMs, minuteMs } from "../../core/time/duration.ts";
 import { changedAt, isTrue } from "./conditions.ts";
 import { containersOf } from "./containers.ts";
 import { keyOf, nameOf } from "./named.ts";
@@ -30,5 +30,20 @@ export function isOverAndDone(world: World, pod: KubeObject): boolean {
   const isAlone = textAt(pod, "metadata", "ownerReferences", 0, "kind") === "";
   if (isAlone && ends.length > 0 && ends.every(({ exitCode }) => exitCode === interrupted)) return true;
   const endedAt = Math.max(0, ...ends.map(({ finishedAt }) => finishedAt ?? 0)) || changedAt(pod, "Ready");
-  return endedAt !== null && isLongOver(world, above ?? pod, endedAt);
+  return endedAt !== null && (isLongOver(world, above ?? pod, endedAt) || isRetried(world, pod, endedAt));
+}
+
+/** A new try that has run this much longer than the failed one has got past what ended that. */
+const pastMs = 2 * minuteMs;
+
+/** True for a failed pod of a Job whose next try runs, and has already lasted longer. */
+function isRetried(world: World, pod: KubeObject, endedAt: number): boolean {
+  const job = world.controller(pod);
+  if (job?.kind !== "Job" || isTrue(job, "Failed") || numberAt(job, 0, "status", "failed") > 2) return false;
+  const lastedMs = endedAt - (momentAt(pod, "status", "startTime") ?? 0);
+  return world.pods(world.workload(job)).some((other) => {
+    const start = momentAt(other, "status", "startTime") ?? 0;
+    const runs = world.controller(other) === job && isTrue(other, "Ready");
+    return runs && start >= endedAt && world.at - start > lastedMs + pastMs;
+  });
 }

@@ -2,8 +2,10 @@
 
 import { minuteMs } from "../../core/time/duration.ts";
 import { type Cause, layers } from "./cause.ts";
-import { type Finding, weightOf } from "./finding.ts";
+import { type Finding, type Next, weightOf } from "./finding.ts";
 import { keyOf, type Named, nameOf } from "./named.ts";
+import { withReason } from "./release.ts";
+import { isAbout } from "./target.ts";
 import type { World } from "./world.ts";
 
 export interface Ranked extends Finding {
@@ -45,14 +47,38 @@ export function ranked(world: World, found: readonly (readonly [Cause, Finding])
   const effects = new Set([...explained.values()].flat());
   return spread
     .filter((one) => !effects.has(one))
-    .map((one) => ({
-      ...one.finding,
-      weight: one.weight,
-      explains: (explained.get(one) ?? []).map(({ finding }) => finding).toSorted(byId),
-      isRisk: one.cause.isRisk === true,
-      on: seenFailing(world, one.finding),
-    }))
+    .map((one) => {
+      const own = (explained.get(one) ?? []).toSorted((a, b) => byId(a.finding, b.finding));
+      const finding = withLasting(world, one.finding, own);
+      return {
+        ...finding,
+        next: finding.next.map((next) => withReason(next, finding.says)),
+        weight: weightOf(finding),
+        explains: own.map(({ finding }) => finding),
+        isRisk: one.cause.isRisk === true,
+        on: seenFailing(world, one.finding),
+      };
+    })
     .toSorted(byRank);
+}
+
+const maxLasting = 2;
+
+/** Adds to a root the sentences and steps of those effects that stay when the root is fixed, such as a failed Job. */
+function withLasting(world: World, root: Finding, effects: readonly Spread[]): Finding {
+  const lasting = effects
+    .filter(({ cause, finding, reach }) => cause.outlastsCause === true && isAbout(world, { ...finding, reach }))
+    .map(({ finding }) => finding)
+    .slice(0, maxLasting);
+  if (lasting.length === 0) return root;
+  const said = lasting.map(({ says }) => ({ says: `As a result, ${says}.`, weight: 15 }));
+  const steps = [root, ...lasting].flatMap(({ next }) => next);
+  const textOf = (next: Next): string => (next.kind === "run" ? next.label : next.says);
+  return {
+    ...root,
+    evidence: root.evidence.toSpliced(1, 0, ...said),
+    next: steps.filter((next, index) => steps.findIndex((one) => textOf(one) === textOf(next)) === index),
+  };
 }
 
 interface Spread {

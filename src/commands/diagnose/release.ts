@@ -1,8 +1,10 @@
-// Decides whether a problem began with a Deployment's latest release, and suggests the rollback.
-import { listAt, textAt } from "../../core/json/json.ts";
+// Decides whether a problem began with a Deployment's latest release, and suggests the rollback if that would help.
+import { canonicalJson } from "../../core/json/digest.ts";
+import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { counted } from "../../core/text/plural.ts";
 import { minuteMs } from "../../core/time/duration.ts";
+import { withoutHash } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import type { Evidence, Next } from "./finding.ts";
 import { nameOf } from "./named.ts";
@@ -15,10 +17,13 @@ export const revisionOf = (set: KubeObject | undefined): number =>
 
 export interface Release {
   readonly revision: number;
-  /** The previous revision to roll back to; 0 if there is none. */
+  /** The revision to roll back to. */
   readonly before: number;
   readonly evidence: readonly Evidence[];
 }
+
+/** Picks what a cause depends on from a pod template. A release that left it as it was is not to blame. */
+export type DependsOn = (template: JsonObject) => Json;
 
 /** A problem that began within this time after a release may be caused by it. */
 const soonMs = 15 * minuteMs;
@@ -30,46 +35,78 @@ const soonMs = 15 * minuteMs;
 export function releaseBehind(
   world: World,
   group: Group<{ readonly key: string; readonly since: number | null }>,
+  dependsOn?: DependsOn,
 ): Release | null {
-  const sets = new Set(group.pods.map((pod) => world.controller(pod)));
-  const [set] = sets;
-  return sets.size === 1 && set !== undefined ? releaseOf(world, set, group.since) : null;
+  const sets = [...new Set(group.pods.map((pod) => world.controller(pod)))];
+  const [set] = sets.toSorted((a, b) => revisionOf(b) - revisionOf(a));
+  const isOne = set !== undefined && sets.every((one) => one !== undefined && startsAs(one) === startsAs(set));
+  return isOne ? releaseOf(world, set, group.since, dependsOn) : null;
 }
 
 /** The same for the pods of one ReplicaSet, which may not be there yet. */
-export function releaseOf(world: World, set: KubeObject, since: number | null): Release | null {
-  if (textAt(set, "kind") !== "ReplicaSet") return null;
+export function releaseOf(world: World, set: KubeObject, since: number | null, dependsOn?: DependsOn): Release | null {
   const workload = world.controller(set);
-  const revision = revisionOf(set);
-  const others = world
+  if (textAt(set, "kind") !== "ReplicaSet" || workload === undefined) return null;
+  const newestFirst = world
     .all("ReplicaSet")
-    .filter((one) => one !== set && workload !== undefined && world.controller(one) === workload);
-  const older = others.filter((one) => revisionOf(one) < revision && revisionOf(one) > 0);
-  if (older.length === 0 || others.some((one) => revisionOf(one) > revision)) return null;
-  // A rollback brings an old ReplicaSet back: then its creation says nothing.
-  const began = momentAt(set, "metadata", "creationTimestamp");
+    .filter((one) => world.controller(one) === workload && revisionOf(one) > 0)
+    .toSorted((a, b) => revisionOf(b) - revisionOf(a));
+  // The restarts since a release belong to it.
+  const count = newestFirst.findIndex((one) => startsAs(one) !== startsAs(set));
+  const first = newestFirst[count - 1];
+  if (first === undefined || !newestFirst.slice(0, count).includes(set)) return null;
+  const began = momentAt(first, "metadata", "creationTimestamp");
   if (began === null || since === null || since < began - 1_000 || since > began + soonMs) return null;
-  const before = Math.max(...older.map(revisionOf));
-  const previous = older.find((one) => revisionOf(one) === before);
-  const runs = older.flatMap((one) =>
-    world.all("Pod").filter((pod) => world.controller(pod) === one && isWanted(pod) && isReady(pod)),
-  );
+  const readyOf = (one: KubeObject): number =>
+    world.pods(workload).filter((pod) => world.controller(pod) === one && isWanted(pod) && isReady(pod)).length;
+  const older = newestFirst.slice(count).filter((one) => startsAs(one) !== startsAs(set));
+  const serving = older.find((one) => readyOf(one) > 0);
+  // After a rollback, the revision before is the one that somebody has just left.
+  const isBack = textAt(first, "metadata", "annotations", "deployment.kubernetes.io/revision-history") !== "";
+  const previous = serving ?? (isBack ? undefined : older[0]);
+  if (previous === undefined) return null;
+  const part = (one: KubeObject) => canonicalJson(dependsOn?.(mapAt(one, "spec", "template")) ?? null);
+  if (dependsOn !== undefined && part(previous) === part(set)) return null;
+  const [revision, before] = [revisionOf(first), revisionOf(previous)];
   return {
     revision,
     before,
     evidence: [
       { says: `It began with release ${revision}${imagesText(previous, set)}.`, weight: 15 },
-      ...(runs.length === 0
+      ...(serving === undefined
         ? []
-        : [
-            {
-              says: `${counted(runs.length, "pod")} of release ${before} still run.`,
-              weight: 15,
-            },
-          ]),
+        : [{ says: `${counted(readyOf(serving), "pod")} of release ${before} still run.`, weight: 15 }]),
     ],
   };
 }
+
+/** Annotations and variables that kubectl, Helm charts and Reloader change only to have the pods replaced. */
+const onlyRestarts = /restart(?:ed)?[-_]?at|checksum|[-/]hash$|reloade[dr]|redeploy|rollme|timestamp/i;
+
+/** The same text for ReplicaSets that start the same pods. A rollback from one to the other changes nothing. */
+function startsAs(set: KubeObject): string {
+  const template = withoutHash(mapAt(set, "spec", "template"));
+  const annotations = Object.entries(mapAt(template, "metadata", "annotations"));
+  const containers = listAt(template, "spec", "containers").map((one) => ({
+    ...mapAt(one),
+    env: listAt(one, "env").filter((variable) => !textAt(variable, "name").startsWith("STAKATER_")),
+  }));
+  return canonicalJson({
+    labels: mapAt(template, "metadata", "labels"),
+    annotations: Object.fromEntries(annotations.filter(([key]) => !onlyRestarts.test(key))),
+    spec: { ...mapAt(template, "spec"), containers },
+  });
+}
+
+/** Picks these fields of a template's pod, and those of each of its containers. */
+export const fieldsOf =
+  (ofPod: readonly string[], ofContainers: readonly string[] = []): DependsOn =>
+  ({ spec }) => [
+    ofPod.map((field) => at(spec, field) ?? null),
+    [...listAt(spec, "initContainers"), ...listAt(spec, "containers")].flatMap((one) =>
+      ofContainers.map((field) => at(one, field) ?? null),
+    ),
+  ];
 
 export const isReady = (pod: KubeObject): boolean =>
   listAt(pod, "status", "conditions").some(
@@ -86,16 +123,31 @@ function imagesText(before: KubeObject | undefined, now: KubeObject): string {
   return at === -1 || old[at] === undefined ? "" : `: ${old[at]} → ${fresh[at]}`;
 }
 
-/** Returns the rollback step, if there is a release to blame. */
-export const rollbackSteps = (release: Release | null, workload: KubeObject): readonly Next[] =>
-  release === null
-    ? []
+/** Returns the rollback step, if there is a release to blame. `rollback` refuses a paused Deployment. */
+export function rollbackSteps(release: Release | null, workload: KubeObject): readonly Next[] {
+  if (release === null) return [];
+  const { before } = release;
+  return at(workload, "spec", "paused") === true
+    ? [{ kind: "edit", says: `Its rollout is paused. Resume it, then roll back to ${before}.` }]
     : [
         {
           kind: "run",
           verb: "rollback",
           on: nameOf(workload),
-          label: `Roll back to ${release.before}`,
-          flags: `--to ${release.before}`,
+          label: `Roll back to ${before}`,
+          flags: `--to ${before}`,
         },
       ];
+}
+
+/** Gives a rollback the finding as its reason, which those who approve it read. */
+export function withReason(next: Next, says: string): Next {
+  if (next.kind !== "run" || next.verb !== "rollback") return next;
+  // A finding quotes logs, and a flag counts even after `because`: no quotes, no markup, no word that begins with a dash.
+  const words = says
+    .replaceAll(/[^\p{L}\p{N}.,:;/_=()%+'-]+/gu, " ")
+    .split(" ")
+    .map((word) => word.replace(/^['-]+/, "").replaceAll(/([=,])'+/g, "$1"))
+    .filter((word) => word !== "");
+  return { ...next, flags: `${next.flags} because ${words.join(" ").slice(0, 200).toWellFormed().trim()}` };
+}

@@ -35,6 +35,7 @@ const obstacles = {
   selector: /Pod's node affinity|node selector|requested node name|scheduler-enforced node affinity/,
   port: /free ports/,
   room: /^Insufficient |^Too many pods/,
+  exclusive: /ReadWriteOncePod|no available disk/,
   attachments: /exceed max volume count/,
   place: /volume node affinity conflict|PersistentVolume's node affinity|no available volume zone/,
   claim: /persistentvolumeclaim|persistent volumes to bind|enough free storage|binding volumes|non-existent pv/i,

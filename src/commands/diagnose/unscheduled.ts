@@ -11,6 +11,7 @@ import {
   obstacleOf,
   parseSchedulerMessage,
 } from "./scheduler-message.ts";
+import { isNodeComing, isPlaceholder } from "./starting.ts";
 import { momentAt } from "./times.ts";
 import type { World } from "./world.ts";
 
@@ -34,6 +35,7 @@ export function unscheduledOf(world: World, pod: KubeObject): Unscheduled | null
   const since = momentAt(pod, "metadata", "creationTimestamp");
   if (!isWanted(pod) || textAt(condition, "status") !== "False") return null;
   if (textAt(condition, "reason") === "SchedulingGated" || world.at - (since ?? 0) <= settlingMs) return null;
+  if (isNodeComing(world, pod) || isPlaceholder(pod)) return null;
   const message = textAt(condition, "message");
   const { nodes, exclusions } = parseSchedulerMessage(message);
   const exclusion = behind(world, pod, exclusions);

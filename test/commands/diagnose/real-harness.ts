@@ -10,11 +10,12 @@ import { systemClock } from "../../../src/core/time/system-clock.ts";
 import type { Target } from "../../../src/core/verbs/params.ts";
 import { openClusters } from "../../../src/integrations/kubernetes/clusters.ts";
 import { startTestCluster } from "../../cluster/start.ts";
-import { createNamespace, output } from "../../cluster/test-cluster.ts";
+import { createNamespace, output, type TestCluster } from "../../cluster/test-cluster.ts";
 import { until } from "../../cluster/until.ts";
 import { byName } from "../../support/scripted-adapter.ts";
 
 export interface RealHarness {
+  readonly cluster: TestCluster;
   admin(...args: readonly string[]): Promise<string>;
   apply(namespace: string, ...items: readonly JsonObject[]): Promise<string>;
   about(apiVersion: string, kind: string, namespace: string | null, name: string): Promise<Target>;
@@ -55,6 +56,7 @@ export async function startRealHarness(laterMs: number, namespaces: readonly str
   };
   const ask = async (target: Target): Promise<Diagnosis> => diagnose(await factsOf(target));
   return {
+    cluster: real,
     factsOf,
     create: async (items) => {
       // In parts, so that no call outlasts kubectl's three minutes on a busy machine.

@@ -93,6 +93,15 @@ export const barriers: readonly Barrier[] = [
     edit: () => "Remove hostPort from the pod template, run fewer pods, or add a node.",
   },
   {
+    slug: "volume-in-use",
+    obstacle: "exclusive",
+    weight: 85,
+    means: "Pods wait because only one pod may use their volume, and another one has it.",
+    fix: "Run one pod with the strategy Recreate, or give each pod a volume of its own.",
+    says: () => "only one pod may use the volume",
+    edit: () => "Run one pod with strategy.type Recreate, or give each pod a volume of its own.",
+  },
+  {
     slug: "too-many-volumes",
     obstacle: "attachments",
     weight: 85,

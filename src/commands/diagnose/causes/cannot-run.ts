@@ -1,97 +1,110 @@
-// Finds containers whose program never starts: a bad command, a failing hook or a refusal by the runtime.
+// Finds containers whose program never starts: a bad command, a failing hook, or a refusal by the kubelet or the runtime.
 
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { type Container, containersOf, isFailing } from "../containers.ts";
+import { containerWith, eventsOfContainer, type Trouble } from "../container-trouble.ts";
+import { type Container, containerText } from "../containers.ts";
 import { nameOf } from "../named.ts";
-import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
+import { formatPodCount, groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
+import { oneNodeEvidence } from "../restarts.ts";
 import type { World } from "../world.ts";
 import { lackingIn } from "./missing-settings.ts";
 
 interface StartFailure {
-  readonly key: string;
-  readonly since: number | null;
-  readonly container: string;
+  /** The words of the kubelet, the runtime or the log. */
   readonly said: string;
   readonly what: string;
 }
+type Look = (world: World, pod: KubeObject, container: Container) => StartFailure | null;
 
 /** Error messages of runc, shells and the kernel. */
 const execErrors =
   /executable file not found|no such file|not found|permission denied|exec format error|cannot execute/i;
 
-function command(world: World, pod: KubeObject, container: Container): StartFailure | null {
-  const { end, name, waits, waitsBecause } = container;
-  const isRefused = ["StartError", "ContainerCannotRun"].includes(end?.reason ?? "");
-  if (!isRefused && ![126, 127].includes(end?.exitCode ?? 0) && waits !== "RunContainerError") return null;
-  const log =
-    world
-      .log(pod, name)
-      .split("\n")
-      .findLast((line) => execErrors.test(line)) ?? "";
-  const said =
-    [end?.message ?? "", waitsBecause, log].find((text) => execErrors.test(text)) ?? end?.message ?? waitsBecause;
+/** Without the chain of programs that passed the error on. */
+const innermost = (said: string): string =>
+  brief(said.replace(/^.*(?:container process|container init|desc =):? /s, "").replace(/: unknown$/, ""), 160);
+
+const command: Look = (world, pod, { end, name, waitsBecause }) => {
+  const log = world.log(pod, name).split("\n");
+  const isRefused = end === null || ["StartError", "ContainerCannotRun"].includes(end.reason);
+  const texts = [
+    end?.message ?? "",
+    waitsBecause,
+    isRefused ? "" : (log.findLast((line) => execErrors.test(line)) ?? ""),
+  ];
+  const said = (
+    texts.find((text) => execErrors.test(text)) ??
+    (end?.message || (isRefused ? waitsBecause : ""))
+  ).trim();
+  // A mount or a working directory can be missing too.
+  if (isRefused && !(/\bexec\b/.test(said) && execErrors.test(said)))
+    return { said: said || "StartError", what: `the container runtime refuses it${said && `: ${innermost(said)}`}` };
   const program =
-    /exec: "([^"]+)"|exec (\/\S+):|(?:^|: )([\w./-]+): (?:not found|command not found|permission denied)/i.exec(said);
+    /exec: \\?"([^"\\]+)|exec (\.?\/\S+):|(?:^|: )([\w./-]+): (?:not found|command not found|permission denied)/i.exec(
+      said,
+    );
   const named = program?.[1] ?? program?.[2] ?? program?.[3] ?? "its command";
-  const what =
-    /permission denied|cannot execute/i.test(said) || (end?.exitCode === 126 && !execErrors.test(said))
+  const what = /exec format/i.test(said)
+    ? `${named} is built for another kind of processor`
+    : /permission denied|cannot execute/i.test(said) || (end?.exitCode === 126 && !execErrors.test(said))
       ? `${named} may not be executed`
-      : /exec format/i.test(said)
-        ? `${named} is built for another kind of processor`
-        : execErrors.test(said) || end?.exitCode === 127
-          ? `its image has no ${named === "its command" ? "such command" : `command ${named}`}`
-          : "the container runtime refuses it";
+      : `its image has no ${named === "its command" ? "such command" : `command ${named}`}`;
+  return { said: brief(said, 500) || `Exit code ${end?.exitCode}.`, what };
+};
+
+const hook: Look = (world, pod, container) => {
+  const [failed] = eventsOfContainer(world, pod, container, "FailedPostStartHook");
   return {
-    key: `${name} ${what}`,
-    since: null,
-    container: name,
-    said: said.trim() || `Exit code ${end?.exitCode}.`,
-    what,
+    said: textAt(failed, "message") || container.waitsBecause || container.waits,
+    what: "its postStart hook fails",
   };
-}
+};
 
-function hook(world: World, pod: KubeObject, container: Container): StartFailure | null {
-  const failed = world.events(nameOf(pod)).find((event) => textAt(event, "reason") === "FailedPostStartHook");
-  const isWaiting = /^(PreCreate|PreStart|PostStart)HookError$/.test(container.waits);
-  if (!isWaiting && (failed === undefined || container.spec === undefined || !hasHook(container))) return null;
-  const said = textAt(failed, "message") || container.waitsBecause || container.waits;
-  return { key: container.name, since: null, container: container.name, said, what: "its postStart hook fails" };
-}
-
-const hasHook = ({ spec }: Container): boolean => JSON.stringify(spec).includes('"postStart"');
-
-function creation(_: World, __: KubeObject, { name, waits, waitsBecause }: Container): StartFailure | null {
-  if (!["CreateContainerError", "CreateContainerConfigError"].includes(waits) || lackingIn(waitsBecause) !== null)
-    return null;
-  const what = /runAsNonRoot/.test(waitsBecause)
+const creation: Look = (_, __, { waits, waitsBecause }) => {
+  if (lackingIn(waitsBecause) !== null) return null;
+  const what = /runAsNonRoot and image will run as root/.test(waitsBecause)
     ? "runAsNonRoot is set, and its image runs as root"
-    : "the container runtime can't create it";
-  return { key: `${name} ${what}`, since: null, container: name, said: waitsBecause || waits, what };
-}
+    : /runAsNonRoot and image has non-numeric user/.test(waitsBecause)
+      ? "runAsNonRoot is set, and its image names its user without a number"
+      : innermost(waitsBecause) || waits;
+  return { said: waitsBecause || waits, what };
+};
 
-const failing = (
-  cause: Pick<Cause, "slug" | "layer" | "means" | "shownBy" | "fix">,
-  look: (world: World, pod: KubeObject, container: Container) => StartFailure | null,
-): Cause => ({
+const quoted: Look = (_, __, { waits, waitsBecause, lastEnd }) => {
+  const isOfEnd = lastEnd !== null && ["", "CrashLoopBackOff"].includes(waits);
+  const [reason, message] = isOfEnd ? [lastEnd.reason, lastEnd.message] : [waits, waitsBecause];
+  return {
+    said: isOfEnd ? `It ended with exit code ${lastEnd.exitCode}.` : `It waits with the reason ${waits}.`,
+    what: `${reason}${message === "" ? "" : `: ${brief(message, 200)}`}`,
+  };
+};
+
+const failing = (cause: Omit<Cause, "find">, trouble: Trouble, look: Look): Cause => ({
   ...cause,
   find: (world) =>
     groupPodsBySymptom(world, (pod) => {
-      if (!isWanted(pod)) return null;
-      const found = containersOf(pod)
-        .filter((one) => isFailing(one, world.at))
-        .map((one) => look(world, pod, one))
-        .find((one) => one !== null);
-      return found === undefined ? null : { ...found, since: problemSince(world, pod, ["BackOff", "Failed"]) };
+      const container = containerWith(world, pod, trouble);
+      const found = container === undefined ? null : look(world, pod, container);
+      if (container === undefined || found === null) return null;
+      // What follows a colon is quoted, and may name the pod.
+      const key = `${container.name} ${found.what.split(/[:"]/)[0]}`;
+      return { ...found, key, container, since: problemSince(world, pod, ["BackOff", "Failed"]) };
     }).map((group) => {
       const release = releaseBehind(world, group);
       const { container, said, what } = group.sign;
+      const verb = trouble === "other" ? "run" : "start";
       return {
         ...onWorkload(group),
-        says: `container ${container} of ${formatPodCount(world, group)} can't start: ${what}`,
-        evidence: [{ says: said, weight: 90 }, ...(release?.evidence ?? [])],
+        says: `${containerText(container)} of ${formatPodCount(world, group)} can't ${verb}: ${what}`,
+        evidence: [
+          { says: said, weight: trouble === "other" ? 75 : 90 },
+          ...(release?.evidence ?? []),
+          ...oneNodeEvidence(world, group),
+        ],
         next: [
           ...rollbackSteps(release, group.workload),
           { kind: "run", label: "Events", verb: "events", on: nameOf(group.pods[0] ?? group.workload) },
@@ -106,19 +119,22 @@ export const cannotRun: readonly Cause[] = [
       slug: "hook-fails",
       layer: "configuration",
       means: "A container is ended right after its start, because its postStart hook fails.",
-      shownBy: "HookError in the pod's status, or the event FailedPostStartHook.",
+      shownBy: "PostStartHookError in the pod's status, or the event FailedPostStartHook.",
       fix: "Correct lifecycle.postStart in the pod template.",
     },
+    "hook",
     hook,
   ),
   failing(
     {
       slug: "command-cannot-run",
       layer: "container",
-      means: "A container's command is not in its image, or may not be executed.",
-      shownBy: "Exit code 126 or 127, or StartError in the pod's status.",
+      means: "A container's command is not in its image, may not be executed, or is built for another processor.",
+      shownBy:
+        "Exit code 126 or 127, StartError in the pod's status, or the runtime's error as the only line of the log.",
       fix: "Correct command and args in the pod template, or the image. If it began with a release, roll back.",
     },
+    "command",
     command,
   ),
   failing(
@@ -129,6 +145,18 @@ export const cannotRun: readonly Cause[] = [
       shownBy: "CreateContainerError or CreateContainerConfigError in the pod's status.",
       fix: "Correct what the message names, often the security context.",
     },
+    "not-created",
     creation,
+  ),
+  failing(
+    {
+      slug: "container-fails",
+      layer: "container",
+      means: "A container waits or has ended for a reason that no other cause names.",
+      shownBy: "The reason and the message in the pod's status, which are quoted.",
+      fix: "Correct what the message names, or read the log of the kubelet on the pod's node.",
+    },
+    "other",
+    quoted,
   ),
 ];

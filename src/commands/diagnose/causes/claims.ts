@@ -8,6 +8,8 @@ import { type Named, nameOf } from "../named.ts";
 import { isWanted, namedIn } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 import { momentAt } from "../times.ts";
+import { settlingMs } from "../unscheduled.ts";
+import { candidatesFor, misfitOf } from "../volume-fit.ts";
 import { lastSeen, type World } from "../world.ts";
 
 /** Most providers create a volume in less time. */
@@ -32,7 +34,7 @@ const usersOf = (world: World, claim: Named): readonly Named[] =>
 const noClass = /storageclass\S* "[^"]*" not found/;
 
 interface Unbound {
-  readonly why: "class" | "provisioner" | "lost";
+  readonly why: "class" | "provisioner" | "lost" | "fit" | "deleted";
   readonly said: string;
   readonly weight: number;
   readonly since?: number | null;
@@ -49,7 +51,18 @@ function unbound(world: World, claim: KubeObject): Unbound | null {
   const lost = told.find(({ reason }) => reason === "ClaimLost");
   if (phase === "Lost")
     return { why: "lost", said: lost?.message ?? "The claim's phase is Lost.", weight: 95, since: lost?.at ?? null };
-  if (phase !== "Pending" || textAt(claim, "metadata", "deletionTimestamp") !== "") return null;
+  const deleted = momentAt(claim, "metadata", "deletionTimestamp");
+  if (deleted !== null) {
+    const isNeeded = usersOf(world, nameOf(claim)).some((pod) => textAt(world.get(pod), "spec", "nodeName") === "");
+    return isNeeded ? { why: "deleted", said: "It stays only while a pod uses it.", weight: 95, since: deleted } : null;
+  }
+  if (phase !== "Pending") return null;
+  const unfit = withoutFit(
+    world,
+    claim,
+    told.find(({ reason }) => /^(FailedBinding|VolumeMismatch)$/.test(reason))?.message,
+  );
+  if (unfit !== undefined) return unfit;
   const name = textAt(claim, "spec", "storageClassName");
   const storageClass: Named = { kind: "StorageClass", namespace: "", name };
   if (name !== "" && world.isAbsent(storageClass))
@@ -67,6 +80,31 @@ function unbound(world: World, claim: KubeObject): Unbound | null {
   const created = momentAt(claim, "metadata", "creationTimestamp") ?? 0;
   if (world.at - created <= provisioningMs) return null;
   return { why: "provisioner", said: last.message, weight: last.reason === "ExternalProvisioning" ? 70 : 90 };
+}
+
+/** undefined for a claim whose volume is to be provisioned, and not to be found among those that exist. */
+function withoutFit(world: World, claim: KubeObject, told: string | undefined): Unbound | null | undefined {
+  const [name, named] = [at(claim, "spec", "storageClassName"), textAt(claim, "spec", "volumeName")];
+  const storageClass: Named = { kind: "StorageClass", namespace: "", name: classIn(claim) };
+  const volumes = candidatesFor(world, claim);
+  const isStatic =
+    name === "" ||
+    named !== "" ||
+    world.get(storageClass)?.provisioner === "kubernetes.io/no-provisioner" ||
+    (world.isAbsent(storageClass) && volumes.length > 0);
+  if (!isStatic) return undefined;
+  const waitsForPod = world.get(storageClass)?.volumeBindingMode === "WaitForFirstConsumer" && named === "";
+  const isYoung = world.at - (momentAt(claim, "metadata", "creationTimestamp") ?? 0) <= settlingMs;
+  if (isYoung || (waitsForPod && usersOf(world, nameOf(claim)).length === 0)) return null;
+  const misfits = volumes.map((volume) => [nameOf(volume).name, misfitOf(volume, claim)]);
+  if (misfits.some(([, why]) => why === "")) return null;
+  const said = misfits.slice(0, 3).map((words) => `PersistentVolume ${words.join(" ")}.`);
+  const asked = named === "" ? `of the class "${storageClass.name}"` : `named ${named}`;
+  return {
+    why: "fit",
+    said: said.join(" ") || `It asks for an existing volume ${asked}${told ? `: ${told}` : ""}.`,
+    weight: 90,
+  };
 }
 
 const claimCause = (
@@ -157,6 +195,37 @@ export const claims: readonly Cause[] = [
             ? `Mark a StorageClass as the default, or make the claim ${nameIn(claim)} again with one of these:`
             : `Create the StorageClass ${classIn(claim)}, or make the claim ${nameIn(claim)} again with one of these:`,
         paste: "kubectl get storageclass",
+      },
+    ],
+  ),
+  claimCause(
+    "fit",
+    {
+      slug: "no-volume-fits",
+      means:
+        "A claim asks for an existing PersistentVolume, and none that is free has its class, size and access modes.",
+      fix: "Create a PersistentVolume that fits, or make the claim again to fit one.",
+    },
+    (claim) => `the claim ${nameIn(claim)} gets no volume: no existing PersistentVolume fits it`,
+    (claim) => [
+      {
+        kind: "edit",
+        says: `Provide a PersistentVolume with ${textAt(claim, "spec", "resources", "requests", "storage")} and ${listAt(claim, "spec", "accessModes").join(", ")}, or make the claim ${nameIn(claim)} again to fit one.`,
+      },
+    ],
+  ),
+  claimCause(
+    "deleted",
+    {
+      slug: "volume-claim-deleted",
+      means: "New pods can't start, because their PersistentVolumeClaim is being deleted.",
+      fix: "Set its volume's reclaim policy to Retain before the last pod ends, then make the claim again.",
+    },
+    (claim) => `the PersistentVolumeClaim ${nameIn(claim)} is being deleted, so no new pod may use it`,
+    (claim) => [
+      {
+        kind: "edit",
+        says: `To keep the data, set persistentVolumeReclaimPolicy of its volume to Retain before the last pod ends. Then make the claim ${nameIn(claim)} again.`,
       },
     ],
   ),

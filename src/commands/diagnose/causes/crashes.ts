@@ -1,17 +1,18 @@
-// Finds containers whose program exits with an error.
+// Finds containers whose program exits: with an error, or without one where it is meant to keep running.
 
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { type Container, containersOf, firstEndOf, isFailing } from "../containers.ts";
-import type { Evidence } from "../finding.ts";
-import { reasonIn } from "../log-reason.ts";
+import { containerWith } from "../container-trouble.ts";
+import { type Container, containersOf, containerText } from "../containers.ts";
+import type { Evidence, Next } from "../finding.ts";
+import { lastLineOf, reasonIn } from "../log-reason.ts";
 import { nameOf } from "../named.ts";
-import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
+import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
+import { endingSince, oneNodeEvidence, readyNowEvidence } from "../restarts.ts";
 import { runAgain } from "../run-again.ts";
-import { earliest } from "../times.ts";
 import type { World } from "../world.ts";
-import { isKilledByProbe } from "./probe-kills.ts";
 
 export const crashes: Cause = {
   slug: "container-crashes",
@@ -20,50 +21,90 @@ export const crashes: Cause = {
   shownBy: "The exit code and the number of restarts in the pod's status, and the last lines of its log.",
   fix: "Read the log. If it began with a release, roll back; otherwise mend what the log names.",
   find: (world) =>
-    groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
-      const { container, why } = group.sign;
+    groupPodsBySymptom(world, (pod) => symptomOf(world, pod, "crash")).map((group) => {
+      const { container, why, pod } = group.sign;
       const release = releaseBehind(world, group);
-      const named = release === null ? `Container ${container.name}` : `Release ${release.revision}`;
-      const earlier = container.restarts > 0 ? { flags: "--previous" } : {};
+      const which = containersOf(pod).length > 1 ? `: ${containerText(container)}` : "";
+      const named = release === null ? upper(containerText(container)) : `Release ${release.revision}${which}`;
       return {
         ...onWorkload(group),
         says: `${named} ends with exit code ${container.end?.exitCode}${why === "" ? "" : `: ${why}`}`,
-        evidence: [...evidenceOf(container, formatPodCount(world, group), why), ...(release?.evidence ?? [])],
+        evidence: [
+          ...evidenceOf(container, formatPodCount(world, group), why),
+          ...readyNowEvidence(world, container),
+          ...(release?.evidence ?? []),
+          ...oneNodeEvidence(world, group),
+        ],
+        next: [...rollbackSteps(release, group.workload), logStep(pod, container), ...runAgain(world, group.workload)],
+      };
+    }),
+};
+
+export const exitsCleanly: Cause = {
+  slug: "container-exits",
+  layer: "container",
+  means: "A container's program ends without an error, but is meant to keep running, so Kubernetes restarts it.",
+  shownBy: "Exit code 0 in the pod's status, with CrashLoopBackOff or with restarts right after each start.",
+  fix: "Keep the program in the foreground. Run work that ends as a Job or as an init container.",
+  find: (world) =>
+    groupPodsBySymptom(world, (pod) => symptomOf(world, pod, "clean-exit")).map((group) => {
+      const { container, pod } = group.sign;
+      const release = releaseBehind(world, group);
+      const last = lastLineOf(world.log(pod, container.name));
+      return {
+        ...onWorkload(group),
+        says: `${upper(containerText(container))} ends with exit code 0 and is restarted again and again: its program does not keep running`,
+        evidence: [
+          { says: `${upper(formatPodCount(world, group))} restarted, the last time with exit code 0.`, weight: 80 },
+          ...(last === "" ? [] : [{ says: `Its log ends with: ${last}`, weight: 0 }]),
+          ...(release?.evidence ?? []),
+        ],
         next: [
           ...rollbackSteps(release, group.workload),
-          { kind: "run", label: "Log", verb: "logs", on: nameOf(group.pods[0] ?? group.workload), ...earlier },
-          ...runAgain(world, group.workload),
+          logStep(pod, container),
+          { kind: "edit", says: "Keep the program in the foreground, or run it as a Job or as an init container." },
         ],
       };
     }),
 };
 
-function symptomOf(world: World, pod: KubeObject) {
-  if (!isWanted(pod)) return null;
-  const container = containersOf(pod).find(
-    (one) => isFailing(one, world.at) && isCrash(one) && !isKilledByProbe(world, pod, one),
-  );
+function symptomOf(world: World, pod: KubeObject, trouble: "crash" | "clean-exit") {
+  const container = containerWith(world, pod, trouble);
   if (container === undefined) return null;
-  const why = reasonIn(world.log(pod, container.name)) || (container.end?.message.split("\n").at(-1) ?? "");
-  const told = problemSince(world, pod, ["BackOff"]) ?? container.end?.startedAt ?? null;
-  const since = earliest([told, firstEndOf(pod, container)]);
-  return { key: `${container.name} ${container.end?.exitCode}`, since, container, why };
+  const message = brief(container.end?.message.split("\n").at(-1) ?? "", 160);
+  const why = reasonIn(world.log(pod, container.name)) || message;
+  const since = endingSince(world, pod, container, ["BackOff"]);
+  return { key: `${container.name} ${container.end?.exitCode}`, since, container, why, pod };
 }
 
-/** Exit codes 126 and 127 mean that the command can't run at all. These and OOM kills have their own causes. */
-export const isCrash = ({ end, restarts, waits }: Container): boolean =>
-  end !== null &&
-  end.reason !== "OOMKilled" &&
-  !["StartError", "ContainerCannotRun"].includes(end.reason) &&
-  ![126, 127].includes(end.exitCode) &&
-  (waits === "CrashLoopBackOff" || restarts > 0 || waits === "");
+/** Shows the log of this container, and of the run that ended. */
+export function logStep(pod: KubeObject, { name, restarts, state }: Container, isOfEnd = true): Next {
+  const flags = [
+    ...(containersOf(pod).length > 1 ? [`--container ${name}`] : []),
+    ...(isOfEnd && restarts > 0 && state !== "terminated" ? ["--previous"] : []),
+  ].join(" ");
+  return { kind: "run", label: "Log", verb: "logs", on: nameOf(pod), ...(flags === "" ? {} : { flags }) };
+}
 
-function evidenceOf(container: Container, pods: string, why: string): readonly Evidence[] {
-  const how = container.restarts > 0 ? "restarted, the last time" : "ended";
+/** An exit code above 128 is 128 plus the signal that ended the program. */
+const signals: Readonly<Record<number, string>> = {
+  132: "SIGILL: the program uses an instruction that the node's processor lacks",
+  134: "SIGABRT: the program aborted",
+  137: "SIGKILL: something killed the program, such as the kernel when memory runs out",
+  139: "SIGSEGV: the program had a segmentation fault",
+  143: "SIGTERM: something told the program to stop",
+};
+
+function evidenceOf({ restarts, end, waits }: Container, pods: string, why: string): readonly Evidence[] {
+  const how = restarts > 0 ? "restarted, the last time" : "ended";
+  const signal = signals[end?.exitCode ?? 0];
   return [
-    { says: `${upper(pods)} ${how} with exit code ${container.end?.exitCode}.`, weight: 60 },
+    {
+      says: `${upper(pods)} ${how} with exit code ${end?.exitCode}${signal === undefined ? "" : `, which is ${signal}`}.`,
+      weight: why === "" && waits === "CrashLoopBackOff" ? 70 : 60,
+    },
     ...(why === "" ? [] : [{ says: `Its log ends with: ${why}`, weight: 25, isSaid: true } as const]),
   ];
 }
 
-const upper = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+export const upper = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;

@@ -3,7 +3,7 @@ import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { dayMs, hourMs, minuteMs } from "../../../core/time/duration.ts";
 import type { Cause } from "../cause.ts";
-import { changedAt } from "../conditions.ts";
+import { changedAt, conditionIn, isTrue } from "../conditions.ts";
 import type { Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
 import { type Group, groupPodsBySymptom, lacksReadyPods, onWorkload } from "../pod-groups.ts";
@@ -20,10 +20,12 @@ interface Ended {
 /** A pod that failed once and was replaced is no longer a problem. */
 const recentMs = 15 * minuteMs;
 const oftenMs = hourMs;
+const atOnceMs = 5 * minuteMs;
 
 function endedOf(world: World, pod: KubeObject): Ended | null {
-  const reason = textAt(pod, "status", "reason");
   if (textAt(pod, "status", "phase") !== "Failed" || textAt(pod, "metadata", "deletionTimestamp") !== "") return null;
+  const disruption = isTrue(pod, "DisruptionTarget") ? conditionIn(pod, "DisruptionTarget") : null;
+  const reason = textAt(pod, "status", "reason") || (disruption?.reason ?? "");
   const told = world.events(nameOf(pod)).filter((event) => textAt(event, "reason") === reason);
   const since =
     earliest(told.map(firstSeen)) ??
@@ -31,17 +33,35 @@ function endedOf(world: World, pod: KubeObject): Ended | null {
     changedAt(pod, "Ready") ??
     momentAt(pod, "status", "startTime") ??
     momentAt(pod, "metadata", "creationTimestamp");
-  const said = textAt(pod, "status", "message").trim() || reason;
+  const said = textAt(pod, "status", "message").trim() || disruption?.message || reason;
   return reason === "" || since === null ? null : { key: "", since, reason, said };
 }
 
-/** Nothing replaces a bare pod. Other failures matter while the workload lacks pods, if they are recent or repeated. */
+/**
+ * Nothing replaces a bare pod. Other failures matter if they are recent and the workload lacks pods, or if they
+ * repeat: the successors are then ready only until it is their turn.
+ */
 function matters(world: World, { workload, pods, sign }: Group<Ended>): boolean {
-  const age = world.at - (sign.since ?? 0);
+  const ages = pods.map((pod) => world.at - (endedOf(world, pod)?.since ?? 0));
+  const age = Math.min(...ages);
   const kind = textAt(workload, "kind");
   if (!["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"].includes(kind)) return age < dayMs;
+  const often = ages.filter((one) => one < oftenMs);
+  // One shortage on a node ends several pods at once, but a pod's own limit does not.
+  const repeats = isOverDiskLimit(sign) ? often.length >= 2 : often.length >= 3 && Math.max(...often) - age > atOnceMs;
+  if (repeats && !isShutdown(sign)) return true;
   return lacksReadyPods(workload) && (age < recentMs || (pods.length >= 3 && age < oftenMs));
 }
+
+const isOverDiskLimit = ({ reason, said }: Ended): boolean =>
+  reason === "Evicted" && /exceed(s|ed)\b.*\blimit/.test(said);
+const isShutdown = ({ reason }: Ended): boolean => ["Terminated", "NodeShutdown", "NodeLost"].includes(reason);
+
+const isRefused = ({ reason, said }: Ended): boolean =>
+  said.startsWith("Pod was rejected") ||
+  /^OutOf|^Unexpected|^Insufficient|^(NodeAffinity|NodePorts|TopologyAffinityError|AppArmor|Sysctl\w*|PodOS\w*|InvalidNodeInfo|UnknownReason)$/.test(
+    reason,
+  );
 
 type FailureCause = Pick<Cause, "slug" | "means" | "fix"> & {
   readonly isIt: (ended: Ended) => boolean;
@@ -79,7 +99,7 @@ export const failedPods: readonly Cause[] = [
     slug: "disk-limit-exceeded",
     means: "The kubelet ended pods because they wrote more to the node's disk than their limit allows.",
     fix: "Raise resources.limits.ephemeral-storage or the emptyDir's sizeLimit, or write less.",
-    isIt: ({ reason, said }) => reason === "Evicted" && /exceed(s|ed)\b.*\blimit/.test(said),
+    isIt: isOverDiskLimit,
     says: () => "evicted for exceeding the disk limit",
     next: () => [
       { kind: "edit", says: "Raise resources.limits.ephemeral-storage or emptyDir.sizeLimit, or write less." },
@@ -89,11 +109,11 @@ export const failedPods: readonly Cause[] = [
     slug: "evicted",
     means: "A node was short of memory, disk or process ids, and the kubelet ended pods there.",
     fix: "Set requests to what the pods use, so that they get nodes with room.",
-    isIt: ({ reason, said }) => reason === "Evicted" && !/exceed(s|ed)\b.*\blimit/.test(said),
+    isIt: (one) => one.reason === "Evicted" && !isOverDiskLimit(one),
     says: ({ said }, node) =>
-      `evicted${node === "" ? "" : ` from ${node}`}, which was low on ${low.exec(said)?.[1] ?? "resources"}`,
+      `evicted${node === "" ? "" : ` from ${node}`}, which was low on ${low.exec(said)?.[1] ?? /\[(\w+)Pressure/.exec(said)?.[1]?.toLowerCase() ?? "resources"}`,
     next: ({ sign }) => {
-      const what = low.exec(sign.said)?.[1] ?? "memory";
+      const what = low.exec(sign.said)?.[1] ?? (sign.said.includes("DiskPressure") ? "ephemeral-storage" : "memory");
       return [{ kind: "edit", says: `Set resources.requests.${what} to what the pods use.` }];
     },
   }),
@@ -109,7 +129,7 @@ export const failedPods: readonly Cause[] = [
     slug: "node-shut-down",
     means: "A node shut down and ended its pods, and they have no successors yet.",
     fix: "Wait for the successors, or start pods again that no controller looks after.",
-    isIt: ({ reason }) => ["Terminated", "NodeShutdown", "NodeLost"].includes(reason),
+    isIt: isShutdown,
     says: (_, node) => `ended: ${node || "the node"} shut down or was lost`,
   }),
   ended({
@@ -117,10 +137,14 @@ export const failedPods: readonly Cause[] = [
     means:
       "The scheduler sent pods to a node whose kubelet refuses them, such as OutOfcpu or UnexpectedAdmissionError.",
     fix: "Read the kubelet's words: room that something outside Kubernetes uses, a device plugin that restarted, or changed labels.",
-    isIt: ({ reason }) =>
-      /^OutOf|^Unexpected|^Insufficient|^(NodeAffinity|NodePorts|TopologyAffinityError|AppArmor|Sysctl\w*|PodOS\w*|InvalidNodeInfo|UnknownReason)$/.test(
-        reason,
-      ),
+    isIt: (one) => one.reason !== "Evicted" && !isShutdown(one) && isRefused(one),
     says: ({ reason }, node) => `refused by the kubelet${node === "" ? "" : ` of ${node}`}: ${reason}`,
+  }),
+  ended({
+    slug: "pod-failed",
+    means: "Pods were ended for a reason that no other cause names, such as a preemption or a drain.",
+    fix: "Correct what the message names, and start pods again that no controller looks after.",
+    isIt: (one) => !["Evicted", "DeadlineExceeded"].includes(one.reason) && !isShutdown(one) && !isRefused(one),
+    says: ({ reason }, node) => `ended${node === "" ? "" : ` on ${node}`}: ${reason}`,
   }),
 ];

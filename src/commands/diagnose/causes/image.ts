@@ -1,36 +1,34 @@
 // Finds images that can't be pulled, and classifies the failure by the registry's error message.
-import { textAt } from "../../../core/json/json.ts";
+import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
+import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { containersOf } from "../containers.ts";
+import { containerWith } from "../container-trouble.ts";
+import { containersOf, containerText } from "../containers.ts";
 import { nameOf } from "../named.ts";
-import { groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
+import { groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
 import { missingPullSecret } from "../pull-secret.ts";
-import { releaseBehind, rollbackSteps } from "../release.ts";
+import { type DependsOn, releaseBehind, rollbackSteps } from "../release.ts";
+import { oneNodeEvidence } from "../restarts.ts";
 import type { World } from "../world.ts";
-
-const waitsForImage: ReadonlySet<string> = new Set([
-  "ImagePullBackOff",
-  "ErrImagePull",
-  "ErrImageNeverPull",
-  "InvalidImageName",
-  "ImageInspectError",
-]);
 
 /** What container runtimes say, most certain first. */
 const pullErrors = {
+  invalid: /invalid reference|couldn't parse image|InvalidImageName/i,
+  // These have words of the others, but the registry has the image and gave it.
+  other: /no match for platform|no matching manifest|no image found in .* for architecture|no space left|Signature/i,
   denied: /pull access denied|insufficient_scope|authorization failed|unauthorized|\b40[13]\b|authentication required/i,
   limited: /toomanyrequests|rate limit|\b429\b/i,
-  unreachable: /no such host|timeout|i\/o|connection refused|deadline exceeded|TLS|x509|\b50[0234]\b/i,
-  missing: /not found|manifest unknown|name unknown|invalid reference|couldn't parse image|InvalidImageName/i,
+  unreachable:
+    /no such host|timeout|i\/o|connection re(?:fused|set)|unreachable|RegistryUnavailable|deadline exceeded|TLS|x509|HTTP response to HTTPS|\b50[0234]\b/i,
+  missing: /not found|manifest unknown|name unknown/i,
 } as const;
 type PullError = keyof typeof pullErrors;
 type Why = PullError | "no secret";
 
 function symptomOf(world: World, pod: KubeObject) {
-  if (!isWanted(pod)) return null;
-  const container = containersOf(pod).find((one) => waitsForImage.has(one.waits));
+  const container = containerWith(world, pod, "image");
   if (container === undefined) return null;
   const image = textAt(container.spec, "image");
   const told = world
@@ -40,13 +38,14 @@ function symptomOf(world: World, pod: KubeObject) {
   const said =
     [container.waitsBecause, ...told].find((text) => reasonOf(text, image) !== null) ?? container.waitsBecause;
   const since = problemSince(world, pod, ["Failed", "BackOff", "InspectFailed"]);
-  const why = reasonOf(said, image) ?? (container.waits === "InvalidImageName" ? "missing" : null);
+  const why = reasonOf(said, image) ?? reasonOf(container.waits, image) ?? "other";
   const secret = why === "denied" ? missingPullSecret(world, pod) : null;
   return {
     key: image,
     since,
     image,
-    said,
+    container,
+    said: said || (told[0] ?? ""),
     secret,
     why: secret === null ? why : ("no secret" as const),
   };
@@ -58,9 +57,26 @@ function reasonOf(text: string, image: string): PullError | null {
   return (Object.keys(pullErrors) as readonly PullError[]).find((why) => pullErrors[why].test(answer)) ?? null;
 }
 
+/** An earlier release helps only with another image or pull secret, and where the registry is down, only from another one. */
+const pullOf =
+  (image: string, why: Why): DependsOn =>
+  ({ spec }) => {
+    const source = (one: string): string => (["unreachable", "limited"].includes(why) ? registryOf(one) : one);
+    const containers = [...listAt(spec, "initContainers"), ...listAt(spec, "containers")];
+    const alike = containers.filter((one) => source(textAt(one, "image")) === source(image));
+    const signsIn = ["denied", "no secret", "limited"].includes(why);
+    return [
+      alike.map((one) => (why === "other" ? textAt(one, "imagePullPolicy") : "")),
+      signsIn ? [at(spec, "imagePullSecrets") ?? null, textAt(spec, "serviceAccountName")] : null,
+    ];
+  };
+
+/** "" for Docker Hub. */
+const registryOf = (image: string): string => /^([^/]*[.:][^/]*)\//.exec(image)?.[1] ?? "";
+
 type ImageCause = Pick<Cause, "slug" | "means" | "fix"> & {
-  readonly why: Why | null;
-  readonly says: (image: string, secret: string) => string;
+  readonly why: Why;
+  readonly says: (image: string, secret: string, said: string) => string;
 };
 
 const imageCause = ({ why, says, ...words }: ImageCause): Cause => ({
@@ -72,17 +88,20 @@ const imageCause = ({ why, says, ...words }: ImageCause): Cause => ({
       const sign = symptomOf(world, pod);
       return sign?.why === why ? sign : null;
     }).map((group) => {
-      const release = releaseBehind(world, group);
-      const { image, said, secret } = group.sign;
+      const { image, said, secret, container } = group.sign;
+      const release = releaseBehind(world, group, pullOf(image, why));
+      const isOneOfSeveral = containersOf(group.pods[0] ?? group.workload).length > 1;
       const name = secret?.object.name ?? "";
       return {
         ...onWorkload(group),
         ...(secret === null ? {} : { object: secret.object }),
-        says: says(shortImage(image), name),
+        says: says(why === "invalid" ? brief(image, 160) : shortImage(image), name, said),
         evidence: [
           { says: said || `Its pods wait for the image ${image}.`, weight: 85 },
           ...(secret?.evidence ?? []),
+          ...(isOneOfSeveral ? [{ says: `It is the image of ${containerText(container)}.`, weight: 0 }] : []),
           ...(release?.evidence ?? []),
+          ...oneNodeEvidence(world, group),
         ],
         next: [
           ...(name === ""
@@ -97,6 +116,13 @@ const imageCause = ({ why, says, ...words }: ImageCause): Cause => ({
 
 export const imageCauses: readonly Cause[] = [
   imageCause({
+    slug: "image-name-invalid",
+    why: "invalid",
+    means: "A container's image is no valid name, so no registry was asked. Often a variable in it was not replaced.",
+    fix: "Correct the image in the pod template. If it began with a release, roll back.",
+    says: (image) => `The image ${image} is no valid name`,
+  }),
+  imageCause({
     slug: "image-not-found",
     why: "missing",
     means: "The registry has no image of this name and tag.",
@@ -108,7 +134,8 @@ export const imageCauses: readonly Cause[] = [
     why: "denied",
     means: "The registry refuses the image to this cluster: the pull secret is wrong or expired, or none is named.",
     fix: "Renew the pull secret that the pod or its service account names.",
-    says: (image) => `The registry refuses the image ${image}: its pull secret is missing or wrong`,
+    says: (image, _, said) =>
+      `The registry refuses the image ${image}: its pull secret is missing or wrong${/does not exist/.test(said) ? ", or there is no such repository" : ""}`,
   }),
   imageCause({
     slug: "pull-secret-missing",
@@ -127,15 +154,22 @@ export const imageCauses: readonly Cause[] = [
   imageCause({
     slug: "registry-unreachable",
     why: "unreachable",
-    means: "Nodes can't reach the registry.",
+    means: "Nodes can't reach the registry, or don't trust its certificate.",
     fix: "See whether the registry is up, and whether its name resolves on the nodes.",
-    says: (image) => `The registry of ${image} does not answer`,
+    says: (image, _, said) =>
+      /x509|HTTP response to HTTPS/.test(said)
+        ? `The registry of ${image} has no certificate that the node trusts`
+        : `The registry of ${image} does not answer`,
   }),
   imageCause({
     slug: "image-not-pulled",
-    why: null,
-    means: "A node can't fetch or read a container's image, for a reason that it does not say.",
-    fix: "Read the pod's events.",
-    says: (image) => `The image ${image} can't be fetched`,
+    why: "other",
+    means:
+      "A node can't fetch or read a container's image, for another reason, such as a full disk or an image for another processor.",
+    fix: "Correct what the container runtime names.",
+    says: (image, _, said) => {
+      const why = said.split(": ").findLast((part) => !/^(not found|unknown)$|^Back-off/.test(part)) ?? "";
+      return `The image ${image} can't be fetched${why === "" ? "" : `: ${brief(why, 160)}`}`;
+    },
   }),
 ];

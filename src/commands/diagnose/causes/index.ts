@@ -5,7 +5,7 @@ import { autoscalerCauses } from "./autoscaler.ts";
 import { cannotRun } from "./cannot-run.ts";
 import { certificateCauses } from "./certificate.ts";
 import { claims } from "./claims.ts";
-import { crashes } from "./crashes.ts";
+import { crashes, exitsCleanly } from "./crashes.ts";
 import { customCauses } from "./custom-resources.ts";
 import { deliveryCauses } from "./delivery.ts";
 import { budgetCauses } from "./disruption-budget.ts";
@@ -15,6 +15,7 @@ import { helmRelease } from "./helm-release.ts";
 import { imageCauses } from "./image.ts";
 import { ingressCauses } from "./ingress.ts";
 import { jobs } from "./jobs.ts";
+import { unfinishedJobs } from "./jobs-unfinished.ts";
 import { lacksRights } from "./lacks-rights.ts";
 import { missingSettings } from "./missing-settings.ts";
 import { namespaceHangs } from "./namespace-hangs.ts";
@@ -22,7 +23,9 @@ import { policyCauses } from "./network-policy.ts";
 import { nodes } from "./nodes.ts";
 import { notCreated } from "./not-created.ts";
 import { notScheduled } from "./not-scheduled.ts";
+import { notStarted } from "./not-started.ts";
 import { outOfMemory } from "./out-of-memory.ts";
+import { podRisks } from "./pod-risks.ts";
 import { preempted } from "./preempted.ts";
 import { probeKills } from "./probe-kills.ts";
 import { readiness } from "./readiness.ts";
@@ -70,8 +73,12 @@ export const causes: readonly Cause[] = [
   probeKills,
   ...cannotRun,
   crashes,
+  exitsCleanly,
+  ...notStarted,
+  ...podRisks,
   ...readiness,
   ...jobs,
+  ...unfinishedJobs,
   ...sparkCauses,
   ...rolloutCauses,
   ...customCauses,

@@ -16,12 +16,14 @@ const ACTIVE = "JobAlreadyActive";
 const jobFails: Cause = {
   slug: "job-failed",
   layer: "job",
+  outlastsCause: true,
   means: "A Job gave up: its pods failed too often, or it ran too long.",
   shownBy: "The condition Failed in the Job's status.",
   fix: "Read the log of its last pod, mend the reason, then start the Job again.",
   find: (world) =>
     world.all("Job").flatMap((job) => {
-      const failed = conditionOf(job, "Failed");
+      // FailureTarget comes first, while pods still end.
+      const failed = conditionOf(job, "Failed") ?? conditionOf(job, "FailureTarget");
       const since = momentAt(failed, "lastTransitionTime") ?? 0;
       const top = nameOf(world.workload(job));
       const harmed = keyOf(top) === keyOf(nameOf(job)) ? [top] : [nameOf(job), top];
@@ -72,6 +74,7 @@ type CronCause = Pick<Cause, "slug" | "means" | "shownBy" | "fix"> & {
 const cronCause = ({ reasons, atLeast, says, edit, still, ...words }: CronCause): Cause => ({
   ...words,
   layer: "workload",
+  ...(reasons.includes(ACTIVE) && { outlastsCause: true }),
   find: (world) =>
     world.all("CronJob").flatMap((cron) => {
       const event = world.events(nameOf(cron)).find((one) => reasons.includes(textAt(one, "reason")));
@@ -110,8 +113,34 @@ const activeOf = (world: World, cron: KubeObject): KubeObject | undefined => {
 const isStartedSince = (cron: KubeObject, event: KubeObject): boolean =>
   (momentAt(cron, "status", "lastScheduleTime") ?? 0) > lastSeen(event);
 
+/** Usually intended, but a person who asks why it does not run needs to know. */
+const suspended: Cause = {
+  slug: "job-suspended",
+  layer: "job",
+  isRisk: true,
+  means: "The Job or CronJob that was asked about is suspended: it starts nothing.",
+  shownBy: "Its spec.suspend.",
+  fix: "Set spec.suspend to false if it should run.",
+  find: ({ target, get }) => {
+    const work = target !== null && ["Job", "CronJob"].includes(target.kind) ? get(target) : undefined;
+    if (work === undefined || at(work, "spec", "suspend") !== true || isTrue(work, "Complete")) return [];
+    const object = nameOf(work);
+    return [
+      {
+        object,
+        since: null,
+        harmed: [object],
+        says: `the ${object.kind} ${object.name} is suspended: it starts nothing`,
+        evidence: [{ says: "Its spec says suspend.", weight: 50 }],
+        next: [{ kind: "edit", says: "Set spec.suspend to false if it should run." }],
+      },
+    ];
+  },
+};
+
 export const jobs: readonly Cause[] = [
   jobFails,
+  suspended,
   cronCause({
     slug: "cron-job-still-runs",
     reasons: [ACTIVE],

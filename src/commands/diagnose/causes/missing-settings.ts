@@ -1,17 +1,17 @@
 // Finds ConfigMaps, Secrets or keys that pods need and that do not exist.
-import { at, textAt } from "../../../core/json/json.ts";
+import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";
 import { recentChangeEvidence } from "../changed.ts";
 import { containersOf } from "../containers.ts";
 import { nameOf } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, isWanted, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
-import { releaseBehind, rollbackSteps } from "../release.ts";
+import { type DependsOn, releaseBehind, rollbackSteps } from "../release.ts";
 import type { World } from "../world.ts";
 
 /** The kubelet's words: k8s.io/kubernetes pkg/kubelet/kubelet_pods.go and pkg/volume. */
-const missingObject =
-  /(configmap|secret) "([^"/]+(?:\/[^"]+)?)" not found|references non-existent (config map|secret)/i;
+const missingObject = /(configmap|secret)s? "([^"/]+(?:\/[^"]+)?)" not found/i;
+const missingItem = /for volume "([^"]+)".*references non-existent (config|secret) key: (\S+)/;
 const missingKey = /couldn't find key (\S+) in (ConfigMap|Secret) ([^\s/]+)\/(\S+)/i;
 
 interface Lacking {
@@ -21,13 +21,44 @@ interface Lacking {
   readonly entry: string;
 }
 
-export function lackingIn(text: string): Lacking | null {
+/** A key that a volume lacks is recognized only with the pod, since the kubelet names just the volume. */
+export function lackingIn(text: string, pod?: KubeObject): Lacking | null {
+  const item = missingItem.exec(text);
+  if (item !== null) return itemOf(pod, item);
   const entry = missingKey.exec(text);
   if (entry !== null) return { kind: kindOf(entry[2]), name: entry[4] ?? "", entry: entry[1] ?? "" };
   const object = missingObject.exec(text);
   if (object?.[2] === undefined) return null;
   return { kind: kindOf(object[1]), name: object[2].split("/").at(-1) ?? "", entry: "" };
 }
+
+function itemOf(pod: KubeObject | undefined, [, volumeName, word, entry = ""]: RegExpExecArray): Lacking | null {
+  const volume = listAt(pod, "spec", "volumes").find((one) => textAt(one, "name") === volumeName);
+  const source = [volume, ...listAt(volume, "projected", "sources")]
+    .map((one) => at(one, word === "secret" ? "secret" : "configMap"))
+    .find((one) => listAt(one, "items").some((item) => textAt(item, "key") === entry));
+  const name = textAt(source, "name") || textAt(source, "secretName");
+  return name === "" ? null : { kind: kindOf(word), name, entry };
+}
+
+/** Once a container of the pod has started, its volumes are mounted, whatever older events say. */
+export const isBeforeFirstStart = (pod: KubeObject): boolean =>
+  containersOf(pod).every(
+    ({ state, lastEnd }) => state !== "running" && (state !== "terminated" || lastEnd?.exitCode !== 0),
+  );
+
+/** Whether a template names the object, and the entry where one is missing. */
+const usesOf =
+  ({ name, entry }: Lacking): DependsOn =>
+  ({ spec }) => {
+    const containers = [...listAt(spec, "initContainers"), ...listAt(spec, "containers")];
+    const sources = [
+      ...listAt(spec, "volumes").map((one) => ({ ...mapAt(one), name: null })),
+      ...containers.flatMap((one) => [...listAt(one, "envFrom"), ...listAt(one, "env").map((v) => at(v, "valueFrom"))]),
+    ].map((one) => JSON.stringify(one ?? null));
+    const words = [name, entry].filter((word) => word !== "").map((word) => JSON.stringify(word));
+    return sources.some((text) => words.every((word) => text.includes(word)) && !text.includes('"optional":true'));
+  };
 
 const kindOf = (word = ""): Lacking["kind"] => (word.toLowerCase() === "secret" ? "Secret" : "ConfigMap");
 
@@ -39,10 +70,10 @@ function symptomOf(world: World, pod: KubeObject) {
   if (waits.length === 0) return null;
   const told = world
     .events(nameOf(pod))
-    .filter((event) => ["Failed", "FailedMount"].includes(textAt(event, "reason")))
+    .filter((event) => ["Failed", "FailedMount"].includes(textAt(event, "reason")) && isBeforeFirstStart(pod))
     .map((event) => textAt(event, "message"));
   for (const said of [...waits.map(({ waitsBecause }) => waitsBecause), ...told]) {
-    const lacking = lackingIn(said);
+    const lacking = lackingIn(said, pod);
     if (lacking === null) continue;
     // It may have been created since: then the next attempt succeeds.
     const there = world.get(namedIn(pod, lacking.kind, lacking.name));
@@ -68,7 +99,7 @@ const settingsCause = (words: Pick<Cause, "slug" | "means" | "fix">, wanted: (la
       const { lacking, said } = group.sign;
       const object = namedIn(group.workload, lacking.kind, lacking.name);
       const there = world.get(object);
-      const release = releaseBehind(world, group);
+      const release = releaseBehind(world, group, usesOf(lacking));
       const what = `${lacking.kind} ${lacking.name}`;
       return {
         ...onWorkload(group),

@@ -1,13 +1,15 @@
 // Finds nodes that are not ready, have no network, are under pressure or have stopped reporting.
-import { textAt } from "../../../core/json/json.ts";
+import { type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { counted } from "../../../core/text/plural.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import type { Cause } from "../cause.ts";
 import { conditionOf, isTrue } from "../conditions.ts";
 import type { Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
 import { isCordoned } from "../node-rules.ts";
-import { momentAt } from "../times.ts";
+import { earliest, momentAt } from "../times.ts";
+import type { World } from "../world.ts";
 import { harmedBy } from "./node-harm.ts";
 
 type NodeCause = Pick<Cause, "slug" | "means" | "fix"> & {
@@ -18,6 +20,17 @@ type NodeCause = Pick<Cause, "slug" | "means" | "fix"> & {
 
 /** A condition that flaps briefly is no problem. */
 const settledMs = 30_000;
+
+/** A new node is not ready until its network plugin runs. */
+const joiningMs = 2 * minuteMs;
+
+/** True for a node that joins, is under maintenance, or is being removed by a node autoscaler. */
+const isComingOrGoing = (world: World, node: KubeObject): boolean =>
+  isCordoned(node) ||
+  world.at - (momentAt(node, "metadata", "creationTimestamp") ?? 0) < joiningMs ||
+  listAt(node, "spec", "taints").some((taint) =>
+    ["ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupted"].includes(textAt(taint, "key")),
+  );
 
 const conditionCause = ({ type, says, next, ...words }: NodeCause): Cause => ({
   ...words,
@@ -31,8 +44,7 @@ const conditionCause = ({ type, says, next, ...words }: NodeCause): Cause => ({
       const since = isSick ? momentAt(condition, "lastTransitionTime") : null;
       if (!isSick || world.at - (since ?? 0) < settledMs) return [];
       const harmed = harmedBy(world, node, since, ["Ready", "NetworkUnavailable"].includes(type));
-      // A cordoned node that affects no pod is under maintenance.
-      if (isCordoned(node) && harmed.length === 0) return [];
+      if (isComingOrGoing(world, node) && harmed.length === 0) return [];
       const { name } = nameOf(node);
       return [
         {
@@ -85,6 +97,46 @@ const silent: Cause = {
           says: `the kubelet of ${name} stopped reporting`,
           evidence: [{ says: `It last renewed its lease at ${new Date(since).toISOString()}.`, weight: 80 }],
           next: describe(node),
+        },
+      ];
+    }),
+};
+
+const kubeletConditions = ["Ready", "NetworkUnavailable", "MemoryPressure", "DiskPressure", "PIDPressure"];
+
+/** Only a condition's name says which status is the bad one: KernelDeadlock is bad when True, StorageReady when False. */
+function isProblem(condition: Json): boolean {
+  const [type, status] = [textAt(condition, "type"), textAt(condition, "status")];
+  if (kubeletConditions.includes(type)) return false;
+  if (/Deadlock|Read[Oo]nly|Corrupt|Frequent|Problem|Unhealthy|Unavailable|Pressure|Fail|Error|Full/.test(type))
+    return status === "True";
+  return /(?:Ready|Healthy)$/.test(type) && status === "False";
+}
+
+const reported: Cause = {
+  slug: "node-reports-problem",
+  layer: "node",
+  means: "An agent on a node, such as node-problem-detector, reports a fault of its kernel, disk or container runtime.",
+  shownBy: "A condition in the node's status, such as KernelDeadlock or ReadonlyFilesystem.",
+  fix: "Drain the node, then repair or replace it.",
+  find: (world) =>
+    world.all("Node").flatMap((node) => {
+      const problems = listAt(node, "status", "conditions").filter(isProblem);
+      const since = earliest(problems.map((one) => momentAt(one, "lastTransitionTime")));
+      if (problems.length === 0 || world.at - (since ?? 0) < settledMs) return [];
+      const harmed = harmedBy(world, node, since, true);
+      if (isComingOrGoing(world, node) && harmed.length === 0) return [];
+      const object = nameOf(node);
+      const states = problems.map((one) => `${textAt(one, "type")}=${textAt(one, "status")}`);
+      const said = problems.map((one) => textAt(one, "message") || textAt(one, "reason")).join(" ");
+      return [
+        {
+          object,
+          since,
+          harmed: [object, ...harmed],
+          says: `node ${object.name} reports ${states.join(", ")}`,
+          evidence: [{ says: said.trim() || "Its status says so.", weight: 80 }],
+          next: [...describe(node), { kind: "edit", says: `Drain ${object.name}, then repair or replace it.` }],
         },
       ];
     }),
@@ -148,4 +200,5 @@ export const nodes: readonly Cause[] = [
     ],
   }),
   silent,
+  reported,
 ];

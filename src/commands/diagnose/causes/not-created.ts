@@ -2,15 +2,19 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
+import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { changedAt } from "../conditions.ts";
+import { isKilledAtStart } from "../container-trouble.ts";
 import { containersOf } from "../containers.ts";
 import type { Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
 import { formatPodCount, type Group, groupPodsBySymptom, isWanted, onWorkload } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
+import { oneNodeEvidence } from "../restarts.ts";
+import { pullUnderWay } from "../starting.ts";
 import { firstSeen, type World } from "../world.ts";
-import { lackingIn } from "./missing-settings.ts";
+import { isBeforeFirstStart, lackingIn } from "./missing-settings.ts";
 
 /** Volumes are attached and mounted within this, also where the pod before them has just gone. */
 const creatingMs = 2 * minuteMs;
@@ -29,11 +33,12 @@ interface Hangs {
   readonly since: number | null;
   readonly said: string;
   readonly volume: string;
+  readonly node: string;
 }
 
 function hangs(world: World, pod: KubeObject): Hangs | null {
   const waits = containersOf(pod).some(({ waits }) => ["ContainerCreating", "PodInitializing"].includes(waits));
-  if (!isWanted(pod) || !waits || textAt(pod, "spec", "nodeName") === "") return null;
+  if (!isWanted(pod) || !waits || !isBeforeFirstStart(pod) || textAt(pod, "spec", "nodeName") === "") return null;
   // A mount that times out says less than the one that failed before it.
   const told = world
     .events(nameOf(pod))
@@ -44,13 +49,30 @@ function hangs(world: World, pod: KubeObject): Hangs | null {
   if (event === undefined || began === null || world.at - began <= creatingMs) return null;
   const said = textAt(event, "message").trim();
   // A missing ConfigMap or Secret has its own cause.
-  if (lackingIn(said) !== null) return null;
+  if (lackingIn(said, pod) !== null || pullUnderWay(world, pod) !== undefined) return null;
   const kind = reasons[textAt(event, "reason")] ?? "mount";
   const volume = /volume "([^"]+)"|unmounted volumes=\[(\S+?)\]/.exec(said);
-  const name = volume?.[1] ?? volume?.[2] ?? "";
+  const named = volume?.[1] ?? volume?.[2] ?? "";
+  // People know a PersistentVolume by its claim.
+  const claim = world
+    .all("PersistentVolumeClaim")
+    .find((one) => named !== "" && textAt(one, "spec", "volumeName") === named);
+  const name = claim === undefined ? named : nameOf(claim).name;
   const isElsewhere = /^Multi-Attach error|^Waiting for detach/.test(said);
-  return { key: isElsewhere ? "elsewhere" : kind, since: began, said, volume: name };
+  return {
+    key: isElsewhere ? "elsewhere" : kind,
+    since: began,
+    said,
+    volume: name,
+    node: textAt(pod, "spec", "nodeName"),
+  };
 }
+
+/** True if an event of the pod is one that these causes, or those of missing settings, report. */
+export const hasOwnCause = (world: World, pod: KubeObject): boolean =>
+  isBeforeFirstStart(pod) &&
+  pullUnderWay(world, pod) === undefined &&
+  world.events(nameOf(pod)).some((event) => Object.hasOwn(reasons, textAt(event, "reason")));
 
 const isVague = (event: KubeObject): boolean => textAt(event, "message").startsWith("Unable to attach or mount");
 
@@ -71,7 +93,7 @@ const hanging = (
     }).map((group) => ({
       ...onWorkload(group),
       says: `${formatPodCount(world, group)} can't start: ${words.says(group.sign)}`,
-      evidence: [{ says: group.sign.said, weight: 85 }],
+      evidence: [{ says: group.sign.said, weight: 85 }, ...oneNodeEvidence(world, group)],
       next: next(world, group),
     })),
 });
@@ -108,7 +130,7 @@ export const notCreated: readonly Cause[] = [
       slug: "volume-attached-elsewhere",
       means: "A pod's volume can be on one node only, and another node still has it.",
       fix: "See whether the old pod still runs, or its node is gone. Workloads with such a volume need the strategy Recreate.",
-      says: (found) => `another node still has ${volumeText(found)}`,
+      says: (found) => `another node still has ${volumeText(found)}, which is needed on ${found.node}`,
     },
     holders,
   ),
@@ -118,7 +140,7 @@ export const notCreated: readonly Cause[] = [
       slug: "volume-not-attached",
       means: "The storage system can't attach a pod's volume to its node.",
       fix: "Read the storage system's words in the event.",
-      says: (found) => `${volumeText(found)} can't be attached to the node`,
+      says: (found) => `${volumeText(found)} can't be attached to node ${found.node}`,
     },
     events,
   ),
@@ -128,7 +150,7 @@ export const notCreated: readonly Cause[] = [
       slug: "volume-not-mounted",
       means: "The kubelet can't mount a pod's volume.",
       fix: "Read the kubelet's words in the event: a wrong path or type, a server that does not answer, or a driver that does not run.",
-      says: (found) => `${volumeText(found)} can't be mounted`,
+      says: (found) => `${volumeText(found)} can't be mounted on node ${found.node}`,
     },
     events,
   ),
@@ -138,12 +160,14 @@ export const notCreated: readonly Cause[] = [
       slug: "pod-network-fails",
       means: "A node can't set up the network or the sandbox of new pods.",
       fix: "See whether the network plugin's pod on that node runs, and whether addresses are left.",
-      says: ({ said }) =>
+      says: ({ said, node }) =>
         /no (?:available )?(?:IP|addresses)|failed to (?:allocate|assign an IP)|exhausted/i.test(said)
-          ? "the network plugin has no address left"
-          : /network|cni/i.test(said)
-            ? "the network plugin fails on the node"
-            : "the container runtime can't create the sandbox",
+          ? `the network plugin has no address left on node ${node}`
+          : isKilledAtStart(said)
+            ? "the memory limit is too low even for the sandbox, as with the unit m instead of Mi"
+            : /network|cni/i.test(said)
+              ? `the network plugin fails on node ${node}`
+              : `the container runtime of node ${node} can't create the sandbox: ${brief(said.replace(/^.*desc = /s, ""), 160)}`,
     },
     events,
   ),

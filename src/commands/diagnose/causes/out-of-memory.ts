@@ -2,50 +2,62 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";
-import { containersOf, firstEndOf, isFailing } from "../containers.ts";
+import { containerWith } from "../container-trouble.ts";
+import { containerText } from "../containers.ts";
 import { nameOf } from "../named.ts";
-import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
+import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
-import { earliest } from "../times.ts";
+import { endingSince, readyNowEvidence } from "../restarts.ts";
 import type { World } from "../world.ts";
+import { upper } from "./crashes.ts";
+import { resizeOf } from "./pod-risks.ts";
 
 export const outOfMemory: Cause = {
   slug: "out-of-memory",
   layer: "container",
   means: "A container used more memory than its limit allows, and the kernel ended it.",
-  shownBy: "OOMKilled in the pod's status.",
+  shownBy: "OOMKilled in the pod's status, also of a container that is ready between two kills.",
   fix: "Raise the memory limit, or find what grows. If it began with a release, roll back.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
-      const { name, limit } = group.sign;
+      const { container, pod } = group.sign;
       const release = releaseBehind(world, group);
-      const within = limit === "" ? "the node's memory" : `its limit of ${limit}`;
+      const limit = textAt(container.resources, "limits", "memory");
+      const asked = textAt(container.spec, "resources", "limits", "memory");
+      const ofPod = textAt(pod, "spec", "resources", "limits", "memory");
+      const [within, fix] =
+        limit !== ""
+          ? [`its limit of ${limit}`, `Raise resources.limits.memory of ${containerText(container)}.`]
+          : ofPod !== ""
+            ? [`the pod's limit of ${ofPod}`, "Raise spec.resources.limits.memory of the pod."]
+            : [
+                `node ${textAt(pod, "spec", "nodeName")} has free, and has no limit`,
+                `Set resources.requests.memory of ${containerText(container)} to what it uses.`,
+              ];
+      const resize = `The resize of its limit to ${asked} is not applied yet${resizeOf(pod)?.why ?? ""}.`;
       return {
         ...onWorkload(group),
-        says: `Container ${name} runs out of memory: it needs more than ${within}`,
+        says: `${upper(containerText(container))} runs out of memory: it needs more than ${within}`,
         evidence: [
           { says: `OOMKilled in the status of ${formatPodCount(world, group)}.`, weight: 90 },
+          ...(asked === limit || asked === "" ? [] : [{ says: resize, weight: 0 }]),
+          ...readyNowEvidence(world, container),
           ...(release?.evidence ?? []),
         ],
         next: [
           ...rollbackSteps(release, group.workload),
           { kind: "run", label: "Usage", verb: "top", on: nameOf(group.workload) },
-          { kind: "edit", says: `Raise resources.limits.memory of container ${name}.` },
+          {
+            kind: "edit",
+            says: asked === limit || asked === "" ? fix : `Replace the pod by one with a limit of ${asked}.`,
+          },
         ],
       };
     }),
 };
 
 function symptomOf(world: World, pod: KubeObject) {
-  if (!isWanted(pod)) return null;
-  const container = containersOf(pod).find((one) => one.end?.reason === "OOMKilled" && isFailing(one, world.at));
+  const container = containerWith(world, pod, "out-of-memory");
   if (container === undefined) return null;
-  const told = problemSince(world, pod, ["BackOff", "OOMKilling"]) ?? container.end?.finishedAt ?? null;
-  const since = earliest([told, firstEndOf(pod, container)]);
-  return {
-    key: container.name,
-    since,
-    name: container.name,
-    limit: textAt(container.spec, "resources", "limits", "memory"),
-  };
+  return { key: container.name, since: endingSince(world, pod, container, ["BackOff", "OOMKilling"]), container, pod };
 }

@@ -5,6 +5,7 @@ import { workloadState } from "../../../kubernetes/health.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";
 import { isReady } from "../release.ts";
+import { isNodeComing, isPlaceholder } from "../starting.ts";
 import { earliest } from "../times.ts";
 import { firstSeen, lastSeen } from "../world.ts";
 
@@ -38,7 +39,15 @@ export const preempted: Cause = {
           const isOne = parents.includes(pod.slice(0, pod.lastIndexOf("-")));
           return isOne && textAt(event, "involvedObject", "namespace") === namespace;
         });
-        const waits = world.pods(workload).filter((pod) => !isReady(pod) && textAt(pod, "spec", "nodeName") === "");
+        const waits = world
+          .pods(workload)
+          .filter(
+            (pod) =>
+              !isReady(pod) &&
+              !isPlaceholder(pod) &&
+              !isNodeComing(world, pod) &&
+              textAt(pod, "spec", "nodeName") === "",
+          );
         const { ready, desired } = workloadState(workload);
         const [event] = of;
         if (event === undefined || waits.length === 0 || ready >= desired) return [];

@@ -1,12 +1,16 @@
 // Finds containers that the kubelet restarts because a liveness or startup probe fails.
-import { textAt } from "../../../core/json/json.ts";
+import { at, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { formatDuration } from "../../../core/time/duration.ts";
 import type { Cause } from "../cause.ts";
-import { type Container, containersOf, isFailing } from "../containers.ts";
-import { nameOf } from "../named.ts";
-import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
+import { containerWith, eventsOfContainer, probeThatKills } from "../container-trouble.ts";
+import { containerText } from "../containers.ts";
+import { formatPodCount, groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
+import { oneNodeEvidence, readyNowEvidence } from "../restarts.ts";
+import { patienceMs } from "../starting.ts";
 import type { World } from "../world.ts";
+import { logStep } from "./crashes.ts";
 
 export const probeKills: Cause = {
   slug: "liveness-probe-kills",
@@ -16,46 +20,43 @@ export const probeKills: Cause = {
   fix: "See why the probe's address does not answer in time; if the program only starts slowly, give it a startup probe.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => symptomOf(world, pod)).map((group) => {
-      const { kind, said } = group.sign;
+      const { kind, said, container, pod } = group.sign;
       const release = releaseBehind(world, group);
+      const patience = patienceMs(at(container.spec, `${kind}Probe`));
+      const limitsStart = patience > 0 && (kind === "startup" || at(container.spec, "startupProbe") === undefined);
+      const longer = kind === "startup" ? "raise its failureThreshold" : "add a startupProbe";
+      const slow = `The probe gives the program about ${formatDuration(patience)} to start. If it needs longer, ${longer}.`;
       return {
         ...onWorkload(group),
-        says: `Kubernetes restarts ${formatPodCount(world, group)}: the ${kind} probe fails`,
-        evidence: [{ says: said, weight: 85 }, ...(release?.evidence ?? [])],
+        says: `Kubernetes restarts ${formatPodCount(world, group)}: the ${kind} probe fails in ${containerText(container)}`,
+        evidence: [
+          { says: said || `The kubelet ended it for its ${kind} probe.`, weight: 85 },
+          ...readyNowEvidence(world, container),
+          ...(release?.evidence ?? []),
+          ...oneNodeEvidence(world, group),
+        ],
         next: [
           ...rollbackSteps(release, group.workload),
-          { kind: "run", label: "Log", verb: "logs", on: nameOf(group.pods[0] ?? group.workload) },
+          logStep(pod, container),
+          ...(limitsStart && !container.isReady ? [{ kind: "edit" as const, says: slow }] : []),
         ],
       };
     }),
 };
 
 function symptomOf(world: World, pod: KubeObject) {
-  if (!isWanted(pod)) return null;
-  const container = containersOf(pod).find((one) => isFailing(one, world.at) && isKilledByProbe(world, pod, one));
+  const container = containerWith(world, pod, "probe-kill");
   if (container === undefined) return null;
-  const kind = killing(world, pod, container);
-  const said = world.events(nameOf(pod)).find((event) => probeIn(event)?.toLowerCase() === kind);
-  const since = problemSince(world, pod, ["Unhealthy"]);
-  return { key: `${container.name} ${kind}`, since, kind, said: said === undefined ? "" : textAt(said, "message") };
+  const kind = probeThatKills(world, pod, container);
+  const said = eventsOfContainer(world, pod, container, "Unhealthy")
+    .map((event) => textAt(event, "message"))
+    .find((text) => text.toLowerCase().startsWith(`${kind} probe`));
+  return {
+    key: `${container.name} ${kind}`,
+    since: problemSince(world, pod, ["Unhealthy"]),
+    kind,
+    said,
+    container,
+    pod,
+  };
 }
-
-/** `liveness` or `startup`; "" where no probe ended the container. */
-function killing(world: World, pod: KubeObject, container: Container): string {
-  const killed = world
-    .events(nameOf(pod))
-    .find(
-      (event) =>
-        textAt(event, "reason") === "Killing" &&
-        ["Container", "Init container"].some((kind) =>
-          textAt(event, "message").startsWith(`${kind} ${container.name} failed `),
-        ),
-    );
-  return /failed (liveness|startup) probe/.exec(textAt(killed, "message"))?.[1] ?? "";
-}
-
-const probeIn = (event: KubeObject): string | undefined =>
-  textAt(event, "reason") === "Unhealthy" ? /^(Liveness|Startup) probe/.exec(textAt(event, "message"))?.[1] : undefined;
-
-export const isKilledByProbe = (world: World, pod: KubeObject, container: Container): boolean =>
-  killing(world, pod, container) !== "";

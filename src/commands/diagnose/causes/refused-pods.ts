@@ -4,17 +4,20 @@ import type { Cause } from "../cause.ts";
 import { type Uncreated, uncreated } from "../creation.ts";
 import type { Next } from "../finding.ts";
 import { type Named, nameOf } from "../named.ts";
-import { rollbackSteps } from "../release.ts";
+import { type DependsOn, fieldsOf, rollbackSteps } from "../release.ts";
 import { quotaPatchCommand, quotaText, securityContext } from "./refused-pods-fixes.ts";
 
 /** Sources: k8s.io/apiserver pkg/admission, k8s.io/kubernetes plugin/pkg/admission, k8s.io/pod-security-admission. */
 interface RefusalCause extends Pick<Cause, "slug" | "layer" | "means" | "fix"> {
   readonly said: RegExp;
+  readonly dependsOn?: DependsOn;
   readonly says: (match: RegExpExecArray) => string;
   /** The object to fix, if it is not the workload. */
   readonly object?: (match: RegExpExecArray) => Pick<Named, "kind" | "name">;
   readonly next: (match: RegExpExecArray, one: Uncreated) => readonly Next[];
 }
+
+const resources = fieldsOf(["resources", "priorityClassName"], ["resources"]);
 
 const known: readonly RefusalCause[] = [
   // First: a policy may quote any of the others.
@@ -29,6 +32,7 @@ const known: readonly RefusalCause[] = [
   },
   {
     slug: "quota-exceeded",
+    dependsOn: resources,
     layer: "quota",
     said: /exceeded quota: (\S+), requested: (\S+), used: (\S+), limited: (\S+)/,
     means: "A ResourceQuota of the namespace has no room for more pods.",
@@ -40,6 +44,7 @@ const known: readonly RefusalCause[] = [
   },
   {
     slug: "quota-needs-requests",
+    dependsOn: resources,
     layer: "quota",
     said: /failed quota: (\S+): must specify (.+)/,
     means: "A ResourceQuota counts an amount that the pods don't declare, so none may be created.",
@@ -49,6 +54,7 @@ const known: readonly RefusalCause[] = [
   },
   {
     slug: "limit-range-refuses",
+    dependsOn: resources,
     layer: "quota",
     said: /((?:minimum|maximum) \S+ usage per \w+ is [^,.\]]+(?:, but \w+ is [^,\]]+)?|\S+ max limit to request ratio[^\]]+)/,
     means: "A LimitRange of the namespace does not allow what the containers declare.",
@@ -58,6 +64,10 @@ const known: readonly RefusalCause[] = [
   },
   {
     slug: "pod-security-refuses",
+    dependsOn: fieldsOf(
+      ["securityContext", "volumes", "hostNetwork", "hostPID", "hostIPC"],
+      ["securityContext", "ports"],
+    ),
     layer: "configuration",
     said: /violates PodSecurity "([^":]+)[^"]*": (.+)/,
     means: "Pod security admission of the namespace does not allow pods with these settings.",
@@ -70,6 +80,7 @@ const known: readonly RefusalCause[] = [
   },
   {
     slug: "missing-service-account",
+    dependsOn: fieldsOf(["serviceAccountName"]),
     layer: "configuration",
     said: /error looking up service account ([^/\s]+)\/([^:\s]+)/,
     means: "Pods are to run as a service account that does not exist.",
@@ -85,7 +96,7 @@ const known: readonly RefusalCause[] = [
 /** Other causes report these: an unreachable webhook, and a namespace that is being deleted. */
 const others = /failed calling webhook|because it is being terminated/;
 
-const refused = ({ said, says, object, next, ...words }: RefusalCause): Cause => ({
+const refused = ({ said, says, object, next, dependsOn, ...words }: RefusalCause): Cause => ({
   ...words,
   shownBy: "The API server's own words in the workload's status or events.",
   find: (world) =>
@@ -93,19 +104,22 @@ const refused = ({ said, says, object, next, ...words }: RefusalCause): Cause =>
       const match = said.exec(one.said);
       if (match === null || known.find((other) => other.said.test(one.said))?.said !== said) return [];
       const on = nameOf(one.workload);
-      const named = object?.(match);
+      const [named, release] = [object?.(match), one.release(dependsOn)];
       return [
         {
           object: named === undefined ? on : { ...on, ...named },
           since: one.since,
           harmed: [on],
           says: `New pods can't be created: ${says(match)}`,
-          evidence: [{ says: one.said, weight: 90 }, ...(one.release?.evidence ?? [])],
-          next: [...rollbackSteps(one.release, one.workload), ...next(match, one)],
+          evidence: [{ says: one.said, weight: 90 }, ...(release?.evidence ?? [])],
+          next: [...rollbackSteps(release, one.workload), ...next(match, one)],
         },
       ];
     }),
 });
+
+const classesIn = (said: string): DependsOn | undefined =>
+  /PriorityClass|RuntimeClass/.test(said) ? fieldsOf(["priorityClassName", "runtimeClassName"]) : undefined;
 
 const unknown: Cause = {
   slug: "pods-not-created",
@@ -116,14 +130,15 @@ const unknown: Cause = {
   find: (world) =>
     uncreated(world)
       .filter(({ said }) => !others.test(said) && !known.some((one) => one.said.test(said)))
-      .map((one) => ({
+      .map((one) => ({ one, release: one.release(classesIn(one.said)) }))
+      .map(({ one, release }) => ({
         object: nameOf(one.workload),
         since: one.since,
         harmed: [nameOf(one.workload)],
         says: `New pods can't be created: ${firstLine(one.said.replace(/^pods "[^"]*" is forbidden: /, ""))}`,
-        evidence: [{ says: one.said, weight: 80, isSaid: true }, ...(one.release?.evidence ?? [])],
+        evidence: [{ says: one.said, weight: 80, isSaid: true }, ...(release?.evidence ?? [])],
         next: [
-          ...rollbackSteps(one.release, one.workload),
+          ...rollbackSteps(release, one.workload),
           { kind: "run", label: "Events", verb: "events", on: nameOf(one.workload) },
         ],
       })),

@@ -2,10 +2,12 @@
 import { at, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { counted } from "../../../core/text/plural.ts";
+import { workloadState } from "../../../kubernetes/health.ts";
 import type { Cause } from "../cause.ts";
 import { conditionIn } from "../conditions.ts";
 import { nameOf } from "../named.ts";
 import { releaseOf, revisionOf, rollbackSteps } from "../release.ts";
+import { nodeRequirementsText } from "../scheduling-details.ts";
 import type { World } from "../world.ts";
 
 /** A rollout on hold or late says so in its condition Progressing; source: k8s.io/kubernetes pkg/controller/deployment. */
@@ -101,4 +103,60 @@ const misplaced: Cause = {
     }),
 };
 
-export const rolloutCauses: readonly Cause[] = [late, paused, misplaced];
+const held: Cause = {
+  slug: "update-held",
+  layer: "rollout",
+  isRisk: true,
+  means:
+    "The last change of the StatefulSet or DaemonSet that was asked about has not reached all pods, and won't by itself.",
+  shownBy: "The update strategy OnDelete or a partition, and fewer updated pods than pods.",
+  fix: "Lower the partition, or delete the old pods one by one.",
+  find: ({ target, get }) => {
+    const workload = target !== null && ["StatefulSet", "DaemonSet"].includes(target.kind) ? get(target) : undefined;
+    if (workload === undefined) return [];
+    const { updated, desired } = workloadState(workload);
+    const partition = numberAt(workload, 0, "spec", "updateStrategy", "rollingUpdate", "partition");
+    const isOnDelete = textAt(workload, "spec", "updateStrategy", "type") === "OnDelete";
+    const [current, wanted] = ["currentRevision", "updateRevision"].map((one) => textAt(workload, "status", one));
+    if (updated >= desired || (!isOnDelete && partition === 0) || (wanted !== "" && current === wanted)) return [];
+    const object = nameOf(workload);
+    return [
+      {
+        object,
+        since: null,
+        harmed: [object],
+        says: `${updated} of ${desired} pods of ${object.name} run the last change: ${isOnDelete ? "its update strategy is OnDelete" : `its partition is ${partition}`}`,
+        evidence: [{ says: "Kubernetes does not update the others.", weight: 50 }],
+        next: [{ kind: "edit", says: isOnDelete ? "Delete the old pods one by one." : "Lower the partition to 0." }],
+      },
+    ];
+  },
+};
+
+/** Common on purpose, as for a GPU driver without GPU nodes, so it is told only to a person who asks about it. */
+const nowhere: Cause = {
+  slug: "daemonset-without-nodes",
+  layer: "rollout",
+  isRisk: true,
+  means: "The DaemonSet that was asked about runs on no node.",
+  shownBy: "The DaemonSet's status, in desiredNumberScheduled.",
+  fix: "Compare its nodeSelector and tolerations with the nodes.",
+  find: ({ target, get }) => {
+    const workload = target?.kind === "DaemonSet" ? get(target) : undefined;
+    if (workload === undefined || at(workload, "status", "observedGeneration") === undefined) return [];
+    if (workloadState(workload).desired > 0) return [];
+    const [object, asked] = [nameOf(workload), nodeRequirementsText(at(workload, "spec", "template", "spec"))];
+    return [
+      {
+        object,
+        since: null,
+        harmed: [object],
+        says: `${object.name} runs on no node: ${asked === "" ? "it tolerates the taints of none" : `none that it tolerates has ${asked}`}`,
+        evidence: [{ says: "It wants no pods.", weight: 55 }],
+        next: [{ kind: "edit", says: "Compare its nodeSelector and tolerations with the nodes." }],
+      },
+    ];
+  },
+};
+
+export const rolloutCauses: readonly Cause[] = [late, paused, held, misplaced, nowhere];

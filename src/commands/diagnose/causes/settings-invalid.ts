@@ -3,13 +3,13 @@ import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";
 import { recentChangeEvidence } from "../changed.ts";
-import { type Container, containersOf, isFailing } from "../containers.ts";
+import { troubleOf } from "../container-trouble.ts";
+import { type Container, containersOf } from "../containers.ts";
 import { reasonIn } from "../log-reason.ts";
 import type { Named } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, isWanted, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind } from "../release.ts";
 import type { World } from "../world.ts";
-import { isCrash } from "./crashes.ts";
 
 /** Parser errors. A file that is only named next to a connection error is not the cause. */
 const unreadable =
@@ -46,7 +46,7 @@ export const settingsInvalid: Cause = {
 function symptomOf(world: World, pod: KubeObject) {
   if (!isWanted(pod)) return null;
   for (const container of containersOf(pod)) {
-    if (!isFailing(container, world.at) || !isCrash(container)) continue;
+    if (troubleOf(world, pod, container) !== "crash") continue;
     const why = reasonIn(world.log(pod, container.name));
     const found = unreadable.test(why) && !elsewhere.test(why) ? fileIn(pod, container, why) : null;
     if (found === null) continue;

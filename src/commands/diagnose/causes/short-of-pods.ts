@@ -1,19 +1,24 @@
 // Finds workloads with too few ready pods: the effect of most causes, and the fallback if none is found.
+import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { minuteMs } from "../../../core/time/duration.ts";
 import { workloadState } from "../../../kubernetes/health.ts";
 import type { Cause } from "../cause.ts";
+import { containersOf, containerText } from "../containers.ts";
 import { nameOf } from "../named.ts";
 import { isWanted, problemSince } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
-import { earliest, momentAt } from "../times.ts";
+import { isPlaceholder, isStarting, startOf } from "../starting.ts";
+import { earliest } from "../times.ts";
 
-/** Every pod needs a while to start. */
-const startingMs = 2 * minuteMs;
-
-/** A pod that waits for a node has no start time. */
-const startOf = (pod: KubeObject): number | null =>
-  momentAt(pod, "status", "startTime") ?? momentAt(pod, "metadata", "creationTimestamp");
+/** Says which container of a pod is not ready, and in which state it is. */
+function stateText(pod: KubeObject): string {
+  const { name } = nameOf(pod);
+  const container = containersOf(pod).find((one) => !one.isReady);
+  if (textAt(pod, "spec", "nodeName") === "") return `${name} has no node.`;
+  if (container === undefined) return `${name} on node ${textAt(pod, "spec", "nodeName")} is not ready.`;
+  const state = container.state === "running" ? "runs and is not ready" : `is ${container.waits || container.state}`;
+  return `In ${name}, ${containerText(container)} ${state}.`;
+}
 
 export const shortOfPods: Cause = {
   slug: "short-of-pods",
@@ -27,10 +32,11 @@ export const shortOfPods: Cause = {
         const state = workloadState(workload);
         const unready = world.pods(workload).filter((pod) => isWanted(pod) && !isReady(pod));
         if (state.desired === 0 || state.ready >= state.desired) return [];
-        const late = unready.some((pod) => (startOf(pod) ?? 0) < world.at - startingMs);
+        const late = unready.find((pod) => !isStarting(world, pod) && !isPlaceholder(pod));
         // A new or replacement pod is starting while the others serve.
-        const isStarting = !late && state.ready > 0 && state.ready + unready.length >= state.desired;
-        if (!late && (isStarting || !["stuck", "degraded"].includes(state.health))) return [];
+        const isServed = state.ready > 0 || unready.some(isPlaceholder);
+        const isReplaced = isServed && state.ready + unready.length >= state.desired;
+        if (!late && (isReplaced || !["stuck", "degraded"].includes(state.health))) return [];
         const since = earliest(unready.map((pod) => problemSince(world, pod, []) ?? startOf(pod)));
         return [
           {
@@ -38,7 +44,7 @@ export const shortOfPods: Cause = {
             since,
             harmed: [nameOf(workload)],
             says: `${state.ready} of ${state.desired} pods are ready`,
-            evidence: [{ says: `${state.says}.`, weight: 40 }],
+            evidence: [{ says: `${state.says}.`, weight: 40 }, ...(late ? [{ says: stateText(late), weight: 0 }] : [])],
             next: [{ kind: "run" as const, label: "Events", verb: "events", on: nameOf(workload) }],
           },
         ];

@@ -1,18 +1,16 @@
 // Finds StatefulSets that are blocked by one broken pod, or that lack their headless service.
-import { at, numberAt, textAt } from "../../../core/json/json.ts";
+import { canonicalJson } from "../../../core/json/digest.ts";
+import { at, type Json, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { counted } from "../../../core/text/plural.ts";
-import { minuteMs } from "../../../core/time/duration.ts";
 import type { Cause } from "../cause.ts";
 import { linesOf, unresolved } from "../logged.ts";
 import { nameOf } from "../named.ts";
 import { isWanted } from "../pod-groups.ts";
-import { isReady } from "../release.ts";
+import { fieldsOf, isReady } from "../release.ts";
+import { isStarting } from "../starting.ts";
 import { momentAt } from "../times.ts";
 import type { World } from "../world.ts";
-
-/** Every pod needs a while to start. */
-const startingMs = 2 * minuteMs;
 
 const isOrdered = (set: KubeObject): boolean => textAt(set, "spec", "podManagementPolicy") !== "Parallel";
 const ordinalOf = (pod: KubeObject): number => Number(/-(\d+)$/.exec(nameOf(pod).name)?.[1] ?? 0);
@@ -21,9 +19,7 @@ const ordinalOf = (pod: KubeObject): number => Number(/-(\d+)$/.exec(nameOf(pod)
 function blocking(world: World, set: KubeObject): KubeObject | undefined {
   if (!isOrdered(set)) return undefined;
   const broken = world.pods(set).filter((pod) => isWanted(pod) && !isReady(pod));
-  return broken
-    .filter((pod) => (momentAt(pod, "status", "startTime") ?? 0) < world.at - startingMs)
-    .toSorted((a, b) => ordinalOf(a) - ordinalOf(b))[0];
+  return broken.filter((pod) => !isStarting(world, pod)).toSorted((a, b) => ordinalOf(a) - ordinalOf(b))[0];
 }
 
 const brokenSince = (pod: KubeObject): number | null => {
@@ -33,6 +29,16 @@ const brokenSince = (pod: KubeObject): number | null => {
 };
 
 const revisionOf = (pod: KubeObject): string => String(labelsOf(pod)["controller-revision-hash"] ?? "");
+
+const running = fieldsOf(["nodeSelector", "affinity"], ["image", "command", "args", "env", "envFrom", "resources"]);
+const restartedAt = (template: Json | undefined): string =>
+  textAt(template, "metadata", "annotations", "kubectl.kubernetes.io/restartedAt");
+
+/** After a mere restart, the pod's successor would fail as it does. */
+function isOnlyRestarted(set: KubeObject, pod: KubeObject): boolean {
+  const template = mapAt(set, "spec", "template");
+  return restartedAt(template) !== restartedAt(pod) && canonicalJson(running(template)) === canonicalJson(running(pod));
+}
 
 /** https://github.com/kubernetes/kubernetes/issues/67250 */
 const blocksUpdate: Cause = {
@@ -47,6 +53,7 @@ const blocksUpdate: Cause = {
       const pod = blocking(world, set);
       const wanted = textAt(set, "status", "updateRevision");
       if (pod === undefined || wanted === "" || [wanted, ""].includes(revisionOf(pod))) return [];
+      if (isOnlyRestarted(set, pod)) return [];
       if (ordinalOf(pod) < numberAt(set, 0, "spec", "updateStrategy", "rollingUpdate", "partition")) return [];
       const { name } = nameOf(pod);
       return [

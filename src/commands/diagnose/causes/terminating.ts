@@ -20,6 +20,7 @@ function symptomOf(world: World, pod: KubeObject) {
 export const terminating: Cause = {
   slug: "stuck-terminating",
   layer: "pod",
+  outlastsCause: true,
   means: "Pods outlive their grace period: a finalizer holds them, or their node does not answer.",
   shownBy: "A deletion timestamp that has passed, and metadata.finalizers.",
   fix: "See why the controller of the finalizer, or the node, does not answer. End the pod by force only if its program can't run any more.",
@@ -30,13 +31,17 @@ export const terminating: Cause = {
       const { namespace, name } = nameOf(pod);
       const node = textAt(pod, "spec", "nodeName");
       const held = finalizers.length > 0;
+      const failed = world.events(nameOf(pod)).find(({ reason }) => reason === "FailedKillPod");
+      const silent =
+        failed === undefined ? `no word from ${node || "the kubelet"}` : `the kubelet of ${node} fails to stop it`;
       // A Deployment starts the successor at once, a StatefulSet only when the pod is gone.
       const blocks = textAt(group.workload, "kind") === "StatefulSet";
       return {
         ...onWorkload(group),
-        says: `${group.pods.length === 1 ? name : `${group.pods.length} pods`} can't end: ${held ? `held by the finalizer ${finalizers.join(", ")}` : `no word from ${node || "the kubelet"}`}`,
+        says: `${group.pods.length === 1 ? name : `${group.pods.length} pods`} can't end: ${held ? `held by the finalizer ${finalizers.join(", ")}` : silent}`,
         evidence: [
-          { says: "The grace period is over, and the pod is still there.", weight: 55 },
+          { says: "The grace period is over, and the pod is still there.", weight: held ? 70 : 55 },
+          ...(failed === undefined ? [] : [{ says: textAt(failed, "message"), weight: 25 }]),
           ...(blocks ? [{ says: "A StatefulSet starts no successor before it is gone.", weight: 25 }] : []),
         ],
         next: [

@@ -83,8 +83,8 @@ function missesProbes(world: World, pod: KubeObject, { container: name }: Signal
 
 function raise(workload: KubeObject, pods: readonly KubeObject[], container: string): Next {
   const { kind, namespace, name } = nameOf(workload);
-  const spec = pods.flatMap(containersOf).find((one) => one.name === container)?.spec;
-  const limit = quantity(textAt(spec, "resources", "limits", "cpu"));
+  const resources = pods.flatMap(containersOf).find((one) => one.name === container)?.resources;
+  const limit = quantity(textAt(resources, "limits", "cpu"));
   if (limit === null || !["Deployment", "StatefulSet", "DaemonSet"].includes(kind))
     return { kind: "edit", says: `Raise resources.limits.cpu of container ${container}.` };
   const what = `${kind.toLowerCase()}/${name} --namespace ${namespace} --containers ${container}`;

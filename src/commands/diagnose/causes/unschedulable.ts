@@ -1,13 +1,17 @@
 // Finds pods that the scheduler can't place, with one cause for each barrier.
-import { listAt, textAt } from "../../../core/json/json.ts";
+import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { cpuMillicores, quantity } from "../../../kubernetes/quantity.ts";
+import { workloadState } from "../../../kubernetes/health.ts";
+import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import type { Evidence, Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
-import { isUnhealthyNodeTaint, maxAllocatable, selectsNode, taintText, untolerated } from "../node-rules.ts";
+import { isUnhealthyNodeTaint, selectsNode, taintText, untolerated } from "../node-rules.ts";
 import { formatPodCount, type Group, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
-import { releaseBehind, rollbackSteps } from "../release.ts";
+import { type DependsOn, fieldsOf, isReady, releaseBehind, rollbackSteps } from "../release.ts";
+import type { Obstacle } from "../scheduler-message.ts";
+import { detailOf, pinnedNodeOf, requestOf } from "../scheduling-details.ts";
+import { autoscalerEvent, ordersNode, reporterOf } from "../starting.ts";
 import { cordonedFor, resourceIn, type Unscheduled, unscheduledOf } from "../unscheduled.ts";
 import type { World } from "../world.ts";
 import { type Barrier, barriers } from "./barriers.ts";
@@ -29,15 +33,58 @@ const isBehind = ({ obstacle, resource }: Barrier, found: Unscheduled): boolean 
   (obstacle === null || obstacle === found.obstacle) &&
   (resource === undefined || resource === resourceIn(found.exclusion));
 
+const placing = ["nodeSelector", "affinity", "tolerations", "topologySpreadConstraints", "runtimeClassName"];
+
+/** What a release must have changed to be the reason for an obstacle. */
+function dependsOn(obstacle: Obstacle): DependsOn | undefined {
+  if (obstacle === "other") return undefined;
+  if (obstacle === "room") return fieldsOf([...placing, "resources", "priorityClassName"], ["resources"]);
+  if (obstacle === "port") return fieldsOf([...placing, "hostNetwork"], ["ports"]);
+  return fieldsOf(
+    ["attachments", "place", "claim", "exclusive"].includes(obstacle) ? [...placing, "volumes"] : placing,
+  );
+}
+
+/** What a node autoscaler says about the pod. Where there is one, nobody adds nodes by hand. */
+function ofAutoscaler(world: World, pod: KubeObject): { evidence: readonly Evidence[]; next: readonly Next[] } {
+  const event = autoscalerEvent(world, pod);
+  if (event === undefined) return { evidence: [], next: [] };
+  const who = reporterOf(event) || "The node autoscaler";
+  const says = ordersNode(event)
+    ? `${who} has ordered a node, and it has not come. See the cloud's quotas and capacity, and its log.`
+    : `${who} adds no node. Lift the limit that it names, or change the pods to fit its node groups.`;
+  return {
+    evidence: [{ says: `${who} says: ${brief(textAt(event, "message"), 400)}`, weight: 5 }],
+    next: [{ kind: "edit", says }],
+  };
+}
+
+/** A rolling update starts a new pod before it ends an old one, which may be what is in the way. */
+function ofSurge(world: World, { workload, pods, sign }: Group<Unscheduled>): readonly Next[] {
+  if (workload.kind !== "Deployment" || !["port", "neighbours", "room"].includes(sign.obstacle)) return [];
+  const sets = new Set(pods.map(world.controller));
+  const older = world.pods(workload).filter((pod) => isReady(pod) && !sets.has(world.controller(pod)));
+  return older.length < workloadState(workload).desired
+    ? []
+    : [
+        {
+          kind: "edit",
+          says: "All pods of the old release still hold their places. To end one first, set maxUnavailable: 1.",
+        },
+      ];
+}
+
 function findingOf(world: World, barrier: Barrier, group: Group<Unscheduled>) {
   const { said, exclusion, nodes, obstacle } = group.sign;
   const pod = group.pods[0] ?? group.workload;
-  const release = releaseBehind(world, group);
+  const release = releaseBehind(world, group, dependsOn(obstacle));
+  const [detail, scaler] = [detailOf(world, pod, group.sign), ofAutoscaler(world, pod)];
+  const pinned = group.pods.map(pinnedNodeOf).filter((name) => name !== "");
   const cordoned = cordonedFor(world, pod);
   const taints = taintsFor(world, pod);
   const names = cordoned.map((node) => textAt(node, "metadata", "name"));
   const what = barrier.says({
-    where: whereOf(exclusion.nodes, nodes),
+    where: pinned.length > 0 ? [...new Set(pinned)].slice(0, 3).join(", ") : whereOf(exclusion.nodes, nodes),
     resource: resourceIn(exclusion),
     cordoned: names.length === 0 ? "" : `${names.slice(0, 3).join(", ")} ${names.length === 1 ? "is" : "are"} cordoned`,
     taint: taints.map(taintText).slice(0, 2).join(", "),
@@ -49,9 +96,10 @@ function findingOf(world: World, barrier: Barrier, group: Group<Unscheduled>) {
   const asked = resourceIn(exclusion) === "" ? [] : requestOf(world, pod, resourceIn(exclusion));
   return {
     ...onWorkload(group),
-    says: `${formatPodCount(world, group)} can't get a node: ${what}`,
+    says: `${formatPodCount(world, group)} can't get a node: ${what}${detail === "" ? "" : ` (${brief(detail, 240)})`}`,
     evidence: [
       { says: said, weight: barrier.weight },
+      ...scaler.evidence,
       ...asked,
       ...(names.length === 0 || obstacle === "cordon"
         ? []
@@ -61,6 +109,8 @@ function findingOf(world: World, barrier: Barrier, group: Group<Unscheduled>) {
     next: [
       ...rollbackSteps(release, group.workload),
       ...(["cordon", "room", "spread", "neighbours"].includes(obstacle) ? uncordon : []),
+      ...scaler.next,
+      ...ofSurge(world, group),
       { kind: "edit" as const, says: barrier.edit(resourceIn(exclusion)), ...tolerationsFor(obstacle, taints) },
     ],
   };
@@ -97,18 +147,4 @@ function tolerationsFor(obstacle: string, taints: ReturnType<typeof taintsFor>):
   const value = textAt(taint, "value");
   const how = value === "" ? "    operator: Exists" : `    operator: Equal\n    value: ${JSON.stringify(value)}`;
   return { paste: `tolerations:\n  - key: ${textAt(taint, "key")}\n${how}\n    effect: ${textAt(taint, "effect")}` };
-}
-
-/** Returns evidence of what the pod requests, and whether any node is large enough. */
-function requestOf(world: World, pod: KubeObject, resource: string): readonly Evidence[] {
-  const amountIn = (text: string): number => (resource === "cpu" ? cpuMillicores(text) : (quantity(text) ?? 0));
-  const asked = listAt(pod, "spec", "containers")
-    .map((one) => textAt(one, "resources", "requests", resource))
-    .filter((text) => text !== "");
-  if (asked.length === 0) return [];
-  const max = maxAllocatable(world.all("Node"), amountIn, resource);
-  const text = `Each pod requests ${asked.join(" + ")} ${resource}`;
-  return max !== null && asked.reduce((sum, one) => sum + amountIn(one), 0) > max
-    ? [{ says: `${text}, which is more than any node has.`, weight: 10 }]
-    : [{ says: `${text}.`, weight: 0 }];
 }

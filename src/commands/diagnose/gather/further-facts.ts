@@ -11,6 +11,7 @@ import type { FactKind, Gathering } from "./gathering.ts";
 import { gatherHelmReleases } from "./of-helm.ts";
 import { gatherIngressFacts } from "./of-ingresses.ts";
 import { gatherSparkFacts } from "./of-spark.ts";
+import { gatherVolumes } from "./of-volumes.ts";
 
 export async function gatherFurtherFacts(gathering: Gathering, target: Named | null, now: number): Promise<void> {
   await gatherSparkFacts(gathering, target, now);
@@ -21,7 +22,7 @@ export async function gatherFurtherFacts(gathering: Gathering, target: Named | n
     ),
   ];
   await Promise.all([
-    gatherBlockers(gathering, now),
+    gatherBlockers(gathering, now).then(() => gatherVolumes(gathering)),
     gatherIngressFacts(gathering, target, now),
     webhooks(gathering, messages),
     aggregatedApis(gathering),

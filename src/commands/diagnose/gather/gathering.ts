@@ -15,6 +15,7 @@ const apiVersions = {
   Secret: "v1",
   ServiceAccount: "v1",
   PersistentVolumeClaim: "v1",
+  PersistentVolume: "v1",
   ResourceQuota: "v1",
   Event: "v1",
   Namespace: "v1",

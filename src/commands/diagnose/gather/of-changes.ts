@@ -32,7 +32,9 @@ export async function usedChanges(
   ]);
   over.abort();
   if (seen === null || isRefusal(seen)) return [];
-  return seen.changes.map((change) => ({
+  // An object that was made with its pods has not changed. One that was made again shows by its deletion.
+  const changes = seen.changes.filter(({ what }) => what !== "created");
+  return changes.map((change) => ({
     object: change,
     isDeletion: change.what === "deleted",
     at: change.at,

@@ -15,6 +15,7 @@ import { serviceCases } from "./services.ts";
 import { settingsCases } from "./settings.ts";
 import { signalCases } from "./signals.ts";
 import { sparkCases } from "./spark.ts";
+import { stateCases } from "./states.ts";
 import { storageCases } from "./storage.ts";
 import { workloadCases } from "./workloads.ts";
 
@@ -24,6 +25,7 @@ export const cases: readonly Case[] = [
   ...settingsCases,
   ...schedulingCases,
   ...podCases,
+  ...stateCases,
   ...storageCases,
   ...nodeCases,
   ...jobCases,

@@ -17,8 +17,8 @@ const claim = (status: JsonObject, spec: JsonObject = {}): KubeObject =>
     status,
   });
 
-const pending = (reason: string, said: string, storageClassName = "fast") => {
-  const data = claim({ phase: "Pending" }, { storageClassName });
+const pending = (reason: string, said: string, spec?: JsonObject) => {
+  const data = { ...claim({ phase: "Pending" }), ...(spec && { spec }) };
   return factsOf([...around, unbound, data, event(data, reason, said, 10)]);
 };
 const waitsForPod = pending("WaitForFirstConsumer", "waiting for first consumer to be created before binding");
@@ -68,7 +68,7 @@ export const storageCases: readonly Case[] = [
   },
   {
     cause: "storage-class-missing",
-    facts: pending("FailedBinding", "no persistent volumes available for this claim and no storage class is set", ""),
+    facts: pending("FailedBinding", "no persistent volumes available for this claim and no storage class is set", {}),
     near: waitsForPod,
   },
   {

@@ -16,7 +16,7 @@ const misleading = { image: "registry.example/api/orders-tls:1.0.403" };
 export const containerFaults: readonly Fault[] = [
   fated("container-crashes", /exit code 1: DATABASE_URL is not set/, { fates: ["exits", "exits-once"] }),
   fated("out-of-memory", /its limit of 64Mi/, {
-    fates: ["out-of-memory", "out-of-memory-once"],
+    fates: ["out-of-memory", "exits-once"],
     container: requesting({ memory: "64Mi" }),
   }),
   fated("command-cannot-run", /has no command serve/, {

@@ -8,6 +8,7 @@ import { nodeFaults } from "./nodes.ts";
 import { refusedFaults } from "./refused.ts";
 import { schedulingFaults } from "./scheduling.ts";
 import { serviceFaults } from "./services.ts";
+import { stateFaults } from "./states.ts";
 import { storageFaults } from "./storage.ts";
 import { workloadFaults } from "./workloads.ts";
 
@@ -20,6 +21,7 @@ export const faults: readonly Fault[] = [
   ...schedulingFaults,
   ...endedFaults,
   ...storageFaults,
+  ...stateFaults,
   ...workloadFaults,
   ...nodeFaults,
 ];

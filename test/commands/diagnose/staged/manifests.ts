@@ -2,6 +2,7 @@
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import { fateKey } from "../../../cluster/fate-stages.ts";
 import type { podFates } from "../../../cluster/fates.ts";
+import type { bySpec } from "../../../cluster/kubelet.ts";
 import type { StagingTools } from "./fault.ts";
 
 export const kindOf =
@@ -18,7 +19,7 @@ export const secret = kindOf("v1", "Secret");
 export const namespace = kindOf("v1", "Namespace");
 export const priority = (name: string) => kindOf("scheduling.k8s.io/v1", "PriorityClass")(name, { value: 1_000 });
 
-export type Fate = keyof typeof podFates | "well" | "fail";
+export type Fate = keyof typeof podFates | "well" | "fail" | typeof bySpec;
 
 export interface Pods {
   readonly name?: string;

@@ -35,13 +35,13 @@ export const schedulingFaults: readonly Fault[] = [
   asks("not-enough-cpu", /requests 17 cpu, which is more than any node has/, ({ pick }) => ({ cpu: pick("17", "16") })),
   asks("not-enough-memory", /too little free memory/, ({ pick }) => ({ memory: pick("65Gi", "64Gi") })),
   asks("not-enough-of-resource", /too little free nvidia.com\/gpu/, ({ pick }) => ({ "nvidia.com/gpu": pick(1, 0) })),
-  oneTooMany("host-port-taken", /1 of 3 pods/, ({ pick }) => ({
+  oneTooMany("host-port-taken", /1 of 3 pods.*port 8001/, ({ pick }) => ({
     container: { ports: [{ containerPort: 80, hostPort: pick(8001, 8002) }] },
   })),
   oneTooMany("pod-affinity-unmet", /1 of 3 pods/, () => ({
     spec: { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [apart] } } },
   })),
-  oneTooMany("topology-spread-unmet", /1 of 3 pods/, () => ({
+  oneTooMany("topology-spread-unmet", /1 of 3 pods.*maxSkew 1 over kubernetes.io\/hostname/, () => ({
     spec: { topologySpreadConstraints: [{ ...apart, maxSkew: 1, minDomains: 3, whenUnsatisfiable: "DoNotSchedule" }] },
   })),
   {
@@ -70,7 +70,7 @@ export const schedulingFaults: readonly Fault[] = [
   },
   {
     cause: "node-selector-unmet",
-    says: /the node selector or affinity excludes/,
+    says: /no node has kubernetes.io\/hostname=node-c/,
     objects: ({ pick }) => [deployment({ node: pick("node-c", "node-b") })],
   },
   {

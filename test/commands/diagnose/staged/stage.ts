@@ -7,7 +7,7 @@ import type { RealHarness } from "../real-harness.ts";
 import type { Fault, Twin } from "./fault.ts";
 import { namespace } from "./manifests.ts";
 
-export function twinsOf({ cause, variant }: Fault): readonly [fault: Twin, near: Twin] {
+export function twinsOf({ cause, variant }: Pick<Fault, "cause" | "variant">): readonly [fault: Twin, near: Twin] {
   const name = variant === undefined ? cause : `${cause}-${variant}`;
   return [
     { name, pick: (fault) => fault },
@@ -16,7 +16,7 @@ export function twinsOf({ cause, variant }: Fault): readonly [fault: Twin, near:
 }
 
 interface Staging {
-  readonly fault: Fault;
+  readonly fault: Pick<Fault, "objects" | "steps">;
   readonly twin: Twin;
 }
 

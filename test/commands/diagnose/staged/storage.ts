@@ -3,13 +3,13 @@
 import { createHash } from "node:crypto";
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import type { Fault, StagingTools } from "./fault.ts";
-import { deployment, hostname, kindOf, node, type Pods, scaleUp } from "./manifests.ts";
+import { deployment, hostname, kindOf, node, type Pods, scaleUp, whenReady } from "./manifests.ts";
 
 const driver = "disk.example.com";
 const accessModes = ["ReadWriteOnce"];
-const claim = (storageClassName: string, name = "data"): JsonObject =>
+const claim = (storageClassName: string, name = "data", more: JsonObject = {}): JsonObject =>
   kindOf("v1", "PersistentVolumeClaim")(name, {
-    spec: { storageClassName, accessModes, resources: { requests: { storage: "1Gi" } } },
+    spec: { storageClassName, accessModes, resources: { requests: { storage: "1Gi" } }, ...more },
   });
 const volume = (name: string, more: JsonObject = {}): JsonObject =>
   kindOf("v1", "PersistentVolume")(name, {
@@ -63,8 +63,40 @@ export const storageFaults: readonly Fault[] = [
     objects: ({ name, pick }) => [claim(name), storageClass(name, pick("Immediate", "WaitForFirstConsumer"))],
   },
   {
+    // Its driver reports no free storage. A volume that is there already needs none.
     cause: "waits-for-volume",
-    says: /didn't find available persistent volumes to bind/,
+    says: /did not have enough free storage/,
+    objects: ({ name, pick }) => [
+      deployment({ spec: using("data") }),
+      claim(name),
+      storageClass(name, "WaitForFirstConsumer", `${name}.example.com`),
+      kindOf("storage.k8s.io/v1", "CSIDriver")(`${name}.example.com`, { spec: { storageCapacity: true } }),
+      ...pick([], [volume(name)]),
+    ],
+  },
+  {
+    cause: "volume-claim-deleted",
+    says: /data is being deleted/,
+    objects: ({ name }) => [user(), claim(name), volume(name)],
+    steps: async (hands) => {
+      await bindAndStart(hands);
+      await whenReady(hands);
+      await hands.kubectl("delete pvc/data --wait=false");
+      await hands.kubectl(`scale deployment/app --replicas=${hands.pick(2, 1)}`);
+    },
+  },
+  {
+    cause: "volume-in-use",
+    says: /only one pod may use the volume \(app-\S+ has data\)/,
+    objects: ({ name }) => {
+      const modes = { accessModes: ["ReadWriteOncePod"] };
+      return [user(), claim(name, "data", modes), volume(name, modes)];
+    },
+    steps: (hands) => whenBound(hands).then(() => hands.kubectl(`scale deployment/app --replicas=${hands.pick(2, 1)}`)),
+  },
+  {
+    cause: "no-volume-fits",
+    says: /PersistentVolume no-volume-fits has 1Mi, less than 1Gi/,
     objects: ({ name, pick }) => [
       deployment({ spec: using("data") }),
       claim(name),
@@ -85,7 +117,7 @@ export const storageFaults: readonly Fault[] = [
   },
   {
     cause: "volume-in-other-zone",
-    says: /in another zone or on another node/,
+    says: /data needs kubernetes.io\/hostname=node-b/,
     objects: ({ name, pick }) => [
       user({ node: "node-a" }),
       claim(name),

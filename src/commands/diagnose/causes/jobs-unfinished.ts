@@ -1,0 +1,134 @@
+// Finds Jobs that never end: held open by a sidecar, replaced before their end, or piling up.
+import { at, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
+import type { Cause } from "../cause.ts";
+import { changedAt, isTrue } from "../conditions.ts";
+import { type Container, containersOf } from "../containers.ts";
+import { nameOf } from "../named.ts";
+import { groupPodsBySymptom, isWanted, onWorkload } from "../pod-groups.ts";
+import { earliest, momentAt } from "../times.ts";
+import { firstSeen, lastSeen, timesSeen, type World } from "../world.ts";
+
+/** Nothing in a pod says which containers only serve the others, so names and images have to. */
+const helpers =
+  /proxy|envoy|istio|linkerd|consul|sidecar|shipper|fluent|filebeat|promtail|vector|agent|exporter|collector|tunnel|pgbouncer/i;
+const isHelper = ({ name, spec }: Container): boolean =>
+  helpers.test(`${name} ${textAt(spec, "image").split("/").at(-1)}`);
+
+/** A sidecar that ends by itself does so soon after the work. Any other container may have work of its own. */
+const helperMs = 2 * minuteMs;
+const otherMs = 10 * minuteMs;
+
+function heldOpen(world: World, pod: KubeObject) {
+  if (!isWanted(pod) || textAt(pod, "metadata", "ownerReferences", 0, "kind") !== "Job") return null;
+  const all = containersOf(pod).filter(({ isInit }) => !isInit);
+  const main = all.find((one) => !isHelper(one)) ?? all[0];
+  const running = all.filter(({ state }) => state === "running");
+  const endedAt = main?.state === "terminated" ? (main.lastEnd?.finishedAt ?? null) : null;
+  if (main === undefined || endedAt === null || running.length === 0) return null;
+  // The kubelet starts it again.
+  if (main.end !== null && textAt(pod, "spec", "restartPolicy") === "OnFailure") return null;
+  const isSure = running.every(isHelper);
+  if (world.at - endedAt <= (isSure ? helperMs : otherMs)) return null;
+  const names = running.map(({ name }) => name).join(", ");
+  const since = earliest([endedAt, changedAt(pod, "Ready")]);
+  return { key: names, since, names, main, isSure, job: world.controller(pod) };
+}
+
+const sidecarHolds: Cause = {
+  slug: "sidecar-holds-job",
+  layer: "job",
+  outlastsCause: true,
+  means: "A Job never ends: its work is done, but another container of its pod, such as a proxy, keeps running.",
+  shownBy: "A pod of a Job whose main container has ended while another one runs.",
+  fix: "Make the other container a sidecar: an init container with restartPolicy Always.",
+  find: (world) =>
+    groupPodsBySymptom(world, (pod) => heldOpen(world, pod)).map((group) => {
+      const { names, main, isSure, job = group.workload } = group.sign;
+      return {
+        ...onWorkload(group),
+        says: `the Job ${nameOf(job).name} can't end: container ${main.name} has ended, but ${names} keeps running`,
+        evidence: [
+          { says: `Container ${main.name} ended with exit code ${main.lastEnd?.exitCode}.`, weight: isSure ? 85 : 60 },
+        ],
+        next: [
+          {
+            kind: "edit",
+            says: `Move ${names} to initContainers with restartPolicy: Always, so that it ends with the work.`,
+          },
+        ],
+      };
+    }),
+};
+
+const jobsOf = (world: World, cron: KubeObject): readonly KubeObject[] =>
+  world.all("Job").filter((job) => world.controller(job) === cron);
+const isOver = (job: KubeObject): boolean => isTrue(job, "Complete") || isTrue(job, "Failed");
+const lastSuccessOf = (cron: KubeObject): number => momentAt(cron, "status", "lastSuccessfulTime") ?? 0;
+
+const replaced: Cause = {
+  slug: "cron-job-replaced",
+  layer: "workload",
+  means: "A CronJob's Jobs never finish: each runs longer than the schedule allows, and concurrencyPolicy is Replace.",
+  shownBy: "Kubernetes' events SuccessfulDelete about two Jobs or more since the last one that finished.",
+  fix: "Start it less often, or set concurrencyPolicy to Forbid.",
+  find: (world) =>
+    world.all("CronJob").flatMap((cron) => {
+      if (textAt(cron, "spec", "concurrencyPolicy") !== "Replace" || at(cron, "spec", "suspend") === true) return [];
+      const events = world.events(nameOf(cron));
+      // Finished Jobs are deleted too, when the history is full.
+      const finished = events.filter(({ reason }) => reason === "SawCompletedJob").map(lastSeen);
+      const after = Math.max(lastSuccessOf(cron), ...finished) + minuteMs;
+      const deleted = events.filter((event) => event.reason === "SuccessfulDelete" && lastSeen(event) > after);
+      const count = deleted.reduce((sum, event) => sum + (firstSeen(event) > after ? timesSeen(event) : 1), 0);
+      if (count < 2) return [];
+      const object = nameOf(cron);
+      return [
+        {
+          object,
+          since: earliest(deleted.map(firstSeen)),
+          harmed: [object],
+          says: `the CronJob ${object.name} never finishes: each Job is replaced by the next before it ends`,
+          evidence: [{ says: `${count} Jobs were deleted since the last one finished.`, weight: 80 }],
+          next: [{ kind: "edit", says: "Start it less often, or set spec.concurrencyPolicy to Forbid." }],
+        },
+      ];
+    }),
+};
+
+/** Runs may overlap on purpose, but then they also end. */
+const maxOverlapping = 3;
+
+const pileUp: Cause = {
+  slug: "cron-jobs-pile-up",
+  layer: "workload",
+  outlastsCause: true,
+  means: "A CronJob keeps starting Jobs while none of the earlier ones ends.",
+  shownBy: "More than three unfinished Jobs, and no success since the oldest of them began.",
+  fix: "See why they do not end. Set activeDeadlineSeconds, and concurrencyPolicy to Forbid.",
+  find: (world) =>
+    world.all("CronJob").flatMap((cron) => {
+      const open = jobsOf(world, cron).filter((job) => !isOver(job) && at(job, "spec", "suspend") !== true);
+      const since = earliest(open.map((job) => momentAt(job, "metadata", "creationTimestamp")));
+      if (open.length <= maxOverlapping || lastSuccessOf(cron) > (since ?? 0)) return [];
+      const object = nameOf(cron);
+      return [
+        {
+          object,
+          since,
+          harmed: [object],
+          says: `the Jobs of the CronJob ${object.name} pile up: none of them ends`,
+          evidence: [{ says: `${open.length} of its Jobs are unfinished.`, weight: 75 }],
+          next: [
+            {
+              kind: "edit",
+              says: "Set spec.concurrencyPolicy to Forbid and spec.jobTemplate.spec.activeDeadlineSeconds.",
+            },
+          ],
+        },
+      ];
+    }),
+};
+
+export const unfinishedJobs: readonly Cause[] = [sidecarHolds, replaced, pileUp];

@@ -1,0 +1,127 @@
+// Finds pods that stay on the way to being ready, without an error that another cause names.
+import { textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { formatMinutesToDays, minuteMs } from "../../../core/time/duration.ts";
+import { isAwaited } from "../awaited.ts";
+import { brief } from "../brief.ts";
+import type { Cause } from "../cause.ts";
+import { changedAt, isTrue } from "../conditions.ts";
+import { containerWith, eventsOfContainer, troubleOf } from "../container-trouble.ts";
+import { containersOf, containerText } from "../containers.ts";
+import { lastLineOf } from "../log-reason.ts";
+import { nameOf } from "../named.ts";
+import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload } from "../pod-groups.ts";
+import { releaseBehind, rollbackSteps } from "../release.ts";
+import { oneNodeEvidence } from "../restarts.ts";
+import { isStarting, pullUnderWay, slowStartMs, startOf } from "../starting.ts";
+import type { World } from "../world.ts";
+import { logStep } from "./crashes.ts";
+import { hasOwnCause } from "./not-created.ts";
+
+/** Migrations and downloads often take some minutes. */
+const initMs = 5 * minuteMs;
+
+const initHangs: Cause = {
+  slug: "init-container-hangs",
+  layer: "container",
+  means: "An init container does not end, so the pod's other containers never start. Often it waits for something.",
+  shownBy: "An init container that has run for more than five minutes, and the last line of its log.",
+  fix: "Read its log, and see whether what it waits for is there.",
+  find: (world) =>
+    groupPodsBySymptom(world, (pod) => {
+      const container = containerWith(world, pod, "init-runs");
+      const since = container?.runsSince ?? startOf(pod);
+      if (container === undefined || world.at - (since ?? 0) <= initMs) return null;
+      // The failed Job that it waits for is the cause.
+      if (world.all("Job").some((job) => isTrue(job, "Failed") && isAwaited(job, pod))) return null;
+      return { key: container.name, since, container, pod };
+    }).map((group) => {
+      const { container, pod, since } = group.sign;
+      const release = releaseBehind(world, group);
+      const last = lastLineOf(world.log(pod, container.name));
+      return {
+        ...onWorkload(group),
+        says: `${formatPodCount(world, group)} can't start: ${containerText(container)} does not end`,
+        evidence: [
+          { says: `It has run for ${formatMinutesToDays(world.at - (since ?? 0))}.`, weight: 70 },
+          ...(last === "" ? [] : [{ says: `Its log ends with: ${last}`, weight: 0 }]),
+          ...(release?.evidence ?? []),
+        ],
+        next: [...rollbackSteps(release, group.workload), logStep(pod, container, false)],
+      };
+    }),
+};
+
+const startupFails: Cause = {
+  slug: "startup-probe-fails",
+  layer: "container",
+  means: "A container runs, but its startup probe has not passed in the time that it allows.",
+  shownBy: "A running container that has not started, and Kubernetes' events Unhealthy.",
+  fix: "Read its log, and compare the probe's port and path with the program's.",
+  find: (world) =>
+    groupPodsBySymptom(world, (pod) => {
+      const container = containerWith(world, pod, "startup-probe");
+      if (container === undefined || isStarting(world, pod)) return null;
+      const said = eventsOfContainer(world, pod, container, "Unhealthy")
+        .map((event) => textAt(event, "message"))
+        .find((text) => text.startsWith("Startup probe"));
+      return { key: container.name, since: container.runsSince, container, said, pod };
+    }).map((group) => {
+      const { container, said, pod } = group.sign;
+      const release = releaseBehind(world, group);
+      return {
+        ...onWorkload(group),
+        says: `the startup probe of ${formatPodCount(world, group)} fails in ${containerText(container)}`,
+        evidence: [{ says: said ?? "It runs, and has not started.", weight: 75 }, ...(release?.evidence ?? [])],
+        next: [...rollbackSteps(release, group.workload), logStep(pod, container, false)],
+      };
+    }),
+};
+
+/** Warnings of the scheduler are over once the pod has a node. The kubelet starts a pod in spite of the others. */
+const harmless = /^(FailedScheduling|FailedScaleUp|FailedToRetrieveImagePullSecret|DNSConfigForming|PolicyViolation)$/;
+
+function notCreatedOf(world: World, pod: KubeObject) {
+  const node = textAt(pod, "spec", "nodeName");
+  if (!isWanted(pod) || node === "" || isTrue(pod, "Ready") || isStarting(world, pod)) return null;
+  // The containers after an init container wait for that one.
+  const open = containersOf(pod).filter((one) => troubleOf(world, pod, one) !== "none");
+  const [container] = open;
+  if (container === undefined || open.some((one) => troubleOf(world, pod, one) !== "creating")) return null;
+  if (hasOwnCause(world, pod)) return null;
+  const since = changedAt(pod, "Ready") ?? startOf(pod);
+  const warning = world
+    .events(nameOf(pod))
+    .find((event) => event.type === "Warning" && !harmless.test(textAt(event, "reason")));
+  const pull = pullUnderWay(world, pod);
+  const found = (key: string, what: string) => ({ key, since, what, pod, node });
+  if (warning !== undefined && pull === undefined && container.lastEnd === null)
+    return found(textAt(warning, "reason"), `${textAt(warning, "reason")}: ${brief(textAt(warning, "message"), 200)}`);
+  if (world.at - (since ?? 0) <= slowStartMs) return null;
+  if (pull !== undefined) return found("pull", `the pull does not end: ${brief(textAt(pull, "message"), 200)}`);
+  if (container.state === "unreported") return found("silent", `the kubelet of ${node} reports no container`);
+  return found("waits", `${containerText(container)} stays in ${container.waits || container.state}`);
+}
+
+const notCreated: Cause = {
+  slug: "pod-not-started",
+  layer: "container",
+  means: "A pod has a node, and its containers are not created, for a reason that no other cause names.",
+  shownBy: "A warning about the pod, which is quoted, or ten minutes without progress, as in a pull that does not end.",
+  fix: "Read the pod's events, then the log of the kubelet on its node.",
+  find: (world) =>
+    groupPodsBySymptom(world, (pod) => notCreatedOf(world, pod)).map((group) => {
+      const { what, pod, node, key } = group.sign;
+      return {
+        ...onWorkload(group),
+        says: `${formatPodCount(world, group)} can't start: ${what}`,
+        evidence: [
+          { says: `${nameOf(pod).name} waits on node ${node}.`, weight: key === "waits" ? 60 : 70 },
+          ...oneNodeEvidence(world, group),
+        ],
+        next: [{ kind: "run", label: "Events", verb: "events", on: nameOf(pod) }],
+      };
+    }),
+};
+
+export const notStarted: readonly Cause[] = [initHangs, startupFails, notCreated];

@@ -1,0 +1,79 @@
+// Finds risks of pods that run: recent restarts, and a resize in place that the kubelet does not apply.
+import { textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { hourMs } from "../../../core/time/duration.ts";
+import type { Cause } from "../cause.ts";
+import { conditionIn } from "../conditions.ts";
+import { troubleOf } from "../container-trouble.ts";
+import { type Container, containersOf, containerText, isLost } from "../containers.ts";
+import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload } from "../pod-groups.ts";
+import { readyNowEvidence } from "../restarts.ts";
+import { startingMs } from "../starting.ts";
+import type { World } from "../world.ts";
+import { logStep } from "./crashes.ts";
+
+/** One crash is common, as while a database starts. One kill for memory tends to come again. */
+function hasRestarted(world: World, pod: KubeObject, container: Container): boolean {
+  const { end, restarts, state } = container;
+  if (state !== "running" || end === null || isLost(end) || world.at - (end.finishedAt ?? 0) > hourMs) return false;
+  return (end.reason === "OOMKilled" || restarts >= 3) && troubleOf(world, pod, container) === "none";
+}
+
+const restarted: Cause = {
+  slug: "restarted-recently",
+  layer: "container",
+  isRisk: true,
+  means: "A container is ready, but within the last hour it was killed for memory, or crashed after earlier restarts.",
+  shownBy: "The last termination and the number of restarts in the pod's status.",
+  fix: "Read the log of the run that ended.",
+  find: (world) =>
+    groupPodsBySymptom(world, (pod) => {
+      const container = isWanted(pod) ? containersOf(pod).find((one) => hasRestarted(world, pod, one)) : undefined;
+      if (container === undefined) return null;
+      const { reason, exitCode, finishedAt = null } = container.end ?? {};
+      const how = reason === "OOMKilled" ? "was killed for memory" : `ended with exit code ${exitCode}`;
+      return { key: `${container.name} ${how}`, since: finishedAt, container, how, pod };
+    }).map((group) => {
+      const { container, how, pod } = group.sign;
+      return {
+        ...onWorkload(group),
+        says: `${containerText(container)} of ${formatPodCount(world, group)} ${how} within the last hour`,
+        evidence: readyNowEvidence(world, container).map((one) => ({ ...one, weight: 55 })),
+        next: [logStep(pod, container)],
+      };
+    }),
+};
+
+/** A resize in place that is not done, with the kubelet's words to append to a sentence. */
+export function resizeOf(pod: KubeObject): { readonly since: number | null; readonly why: string } | null {
+  const open = ["PodResizePending", "PodResizeInProgress"]
+    .map((type) => conditionIn(pod, type))
+    .find((one) => one?.isTrue === true);
+  // Kubernetes before 1.33 has a field instead of the conditions.
+  const before = textAt(pod, "status", "resize");
+  if (!open && !["Infeasible", "Deferred"].includes(before)) return null;
+  const words = [open?.reason ?? before, open?.message ?? ""].filter((one) => one !== "").join(": ");
+  return { since: open?.since ?? null, why: words === "" ? "" : ` (${words})` };
+}
+
+const resizeWaits: Cause = {
+  slug: "pod-resize-waits",
+  layer: "pod",
+  isRisk: true,
+  means: "A pod's resources were changed in place, and it still runs with the old ones.",
+  shownBy: "The pod's condition PodResizePending or PodResizeInProgress.",
+  fix: "Make room on its node, or replace the pod by one with the new resources.",
+  find: (world) =>
+    groupPodsBySymptom(world, (pod) => {
+      const resize = isWanted(pod) ? resizeOf(pod) : null;
+      if (resize === null || world.at - (resize.since ?? 0) <= startingMs) return null;
+      return { ...resize, key: "", node: textAt(pod, "spec", "nodeName") };
+    }).map((group) => ({
+      ...onWorkload(group),
+      says: `node ${group.sign.node} does not apply the resize of ${formatPodCount(world, group)}${group.sign.why}`,
+      evidence: [{ says: "The pod still runs with its old resources.", weight: 60 }],
+      next: [{ kind: "edit", says: "Make room on the node, or replace the pod by one with the new resources." }],
+    })),
+};
+
+export const podRisks: readonly Cause[] = [restarted, resizeWaits];

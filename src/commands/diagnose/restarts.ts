@@ -1,0 +1,40 @@
+// Builds the evidence that findings about failing containers share: how often they end, and where they run.
+import { textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { counted } from "../../core/text/plural.ts";
+import { formatMinutesToDays, minuteMs } from "../../core/time/duration.ts";
+import { type Container, firstEndOf, lengthOf } from "./containers.ts";
+import type { Evidence } from "./finding.ts";
+import { isWanted, problemSince } from "./pod-groups.ts";
+import { isReady } from "./release.ts";
+import { earliest } from "./times.ts";
+import type { World } from "./world.ts";
+
+/** When a container began to end, by its pod's events with these reasons and by its restarts. */
+export const endingSince = (world: World, pod: KubeObject, container: Container, reasons: readonly string[]) =>
+  earliest([problemSince(world, pod, reasons) ?? container.lastEnd?.finishedAt ?? null, firstEndOf(container)]);
+
+/** Says why a container counts as failing although it is ready; nothing for one that is not. */
+export function readyNowEvidence({ at }: World, { isReady, restarts, lastEnd }: Container): readonly Evidence[] {
+  if (!isReady || lastEnd === null) return [];
+  const ago = formatMinutesToDays(at - (lastEnd.finishedAt ?? at));
+  const ran = lengthOf(lastEnd) < 2 * minuteMs ? "" : `, after running for ${formatMinutesToDays(lengthOf(lastEnd))}`;
+  const says = `It is ready now, but restarted ${counted(restarts, "time")}, the last time ${ago} ago${ran}.`;
+  return [{ says, weight: 10 }];
+}
+
+/** Points to the node if several pods fail there while the others, all elsewhere, are ready. */
+export function oneNodeEvidence(
+  world: World,
+  { workload, pods }: { readonly workload: KubeObject; readonly pods: readonly KubeObject[] },
+): readonly Evidence[] {
+  const nodeOf = (pod: KubeObject | undefined): string => textAt(pod, "spec", "nodeName");
+  const node = nodeOf(pods[0]);
+  const others = world.pods(workload).filter((pod) => isWanted(pod) && !pods.includes(pod));
+  const isTelling = (pods.length > 1 || workload.kind === "DaemonSet") && others.length > 0 && node !== "";
+  return isTelling &&
+    pods.every((pod) => nodeOf(pod) === node) &&
+    others.every((pod) => isReady(pod) && nodeOf(pod) !== node)
+    ? [{ says: `It fails only on node ${node}: the pods on other nodes are ready.`, weight: 0 }]
+    : [];
+}

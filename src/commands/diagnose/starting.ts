@@ -1,0 +1,87 @@
+// Decides whether a pod that is not ready is still within the time that its start may take.
+import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { minuteMs } from "../../core/time/duration.ts";
+import { type Container, containersOf } from "./containers.ts";
+import { nameOf } from "./named.ts";
+import { momentAt } from "./times.ts";
+import { lastSeen, type World } from "./world.ts";
+
+/** Every pod needs a while to start. */
+export const startingMs = 2 * minuteMs;
+/** A large image or a new node takes longer. */
+export const slowStartMs = 10 * minuteMs;
+
+/** A pod that waits for a node has no start time. */
+export const startOf = (pod: KubeObject): number | null =>
+  momentAt(pod, "status", "startTime") ?? momentAt(pod, "metadata", "creationTimestamp");
+
+export function isStarting(world: World, pod: KubeObject): boolean {
+  const ageMs = world.at - (startOf(pod) ?? 0);
+  if (ageMs <= startingMs) return true;
+  if (ageMs <= slowStartMs && (pullUnderWay(world, pod) !== undefined || isNodeComing(world, pod))) return true;
+  const unready = containersOf(pod).filter((one) => !one.isReady && one.state === "running");
+  return unready.length > 0 && unready.every((one) => isWithinProbeDelay(one, world.at));
+}
+
+/** The time that the container's own probes give it. */
+export const probeDelayMs = ({ spec, isStarted }: Container): number =>
+  Math.max(
+    isStarted ? 0 : patienceMs(at(spec, "startupProbe")),
+    1_000 * numberAt(spec, 0, "readinessProbe", "initialDelaySeconds"),
+  );
+
+const isWithinProbeDelay = (container: Container, now: number): boolean =>
+  container.restarts === 0 && now - (container.runsSince ?? 0) < probeDelayMs(container);
+
+/** How long after a container's start this probe fails it at the earliest; 0 without a probe. */
+export const patienceMs = (probe: Json | undefined): number =>
+  probe === undefined
+    ? 0
+    : 1_000 *
+      (numberAt(probe, 0, "initialDelaySeconds") +
+        numberAt(probe, 3, "failureThreshold") * numberAt(probe, 10, "periodSeconds"));
+
+/** The event Pulling, if a container waits for the first try to end. */
+export function pullUnderWay(world: World, pod: KubeObject): KubeObject | undefined {
+  const waits = containersOf(pod).filter(({ state }) => state === "waiting");
+  if (waits.length === 0 || !waits.every((one) => /^(ContainerCreating|PodInitializing)$/.test(one.waits)))
+    return undefined;
+  const events = world.events(nameOf(pod));
+  const isDone = (pull: KubeObject): boolean => {
+    const image = /"[^"]+"/.exec(textAt(pull, "message"))?.[0] ?? "";
+    return events.some((one) => one.reason === "Pulled" && textAt(one, "message").includes(image));
+  };
+  return events.find((one) => one.reason === "Pulling" && !isDone(one));
+}
+
+const nodeOrdered = ["TriggeredScaleUp", "Nominated"];
+
+/** The newest event of a node autoscaler, such as the cluster autoscaler or Karpenter, about a pod without a node. */
+export function autoscalerEvent(world: World, pod: KubeObject): KubeObject | undefined {
+  const told = world
+    .events(nameOf(pod))
+    .filter(
+      (event) =>
+        /autoscaler|karpenter/i.test(reporterOf(event)) ||
+        [...nodeOrdered, "NotTriggerScaleUp", "FailedScaleUp"].includes(textAt(event, "reason")),
+    );
+  // Of two in the same second, the refusal counts.
+  return told.toSorted((a, b) => lastSeen(b) - lastSeen(a) || Number(ordersNode(a)) - Number(ordersNode(b)))[0];
+}
+
+export const ordersNode = (event: KubeObject): boolean => nodeOrdered.includes(textAt(event, "reason"));
+
+export const reporterOf = (event: KubeObject): string =>
+  textAt(event, "source", "component") || textAt(event, "reportingComponent");
+
+export function isNodeComing(world: World, pod: KubeObject): boolean {
+  if (textAt(pod, "spec", "nodeName") !== "" || world.at - (startOf(pod) ?? 0) > slowStartMs) return false;
+  const event = autoscalerEvent(world, pod);
+  return event !== undefined && ordersNode(event);
+}
+
+/** A pod that only reserves room, so that a node autoscaler keeps a spare node. It is meant to be preempted and to wait. */
+export const isPlaceholder = (pod: KubeObject): boolean =>
+  numberAt(pod, 0, "spec", "priority") < 0 &&
+  listAt(pod, "spec", "containers").every((one) => /(?:^|\/)pause(?:-\w+)?(?:[:@]|$)/.test(textAt(one, "image")));

@@ -1,0 +1,16 @@
+// Checks that every kind of fix that a cause offers is carried out on the real test cluster, or has a stated reason why not.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
+import { cases } from "./cases/index.ts";
+import { fixed, notCarriedOut } from "./fixes/faults.ts";
+import { kindOfFix } from "./fixes/kinds.ts";
+
+test("each kind of fix is either carried out in test/commands/diagnose/fixes, or listed there with the reason why not", () => {
+  const offered = cases.flatMap(({ facts }) => {
+    const { causes, risks } = diagnose(facts);
+    return [...causes, ...risks].flatMap(({ next }) => next.map(kindOfFix));
+  });
+  const known = [...new Set(fixed.flatMap(({ fix }) => fix ?? [])), ...Object.keys(notCarriedOut)];
+  assert.deepEqual([...new Set(offered)].filter((kind) => kind !== "").sort(), known.sort());
+});

@@ -1,0 +1,13 @@
+// Names the kind of a fix that a finding offers.
+import type { Next } from "../../../../src/commands/diagnose/finding.ts";
+import { verbs } from "../../../../src/commands/index.ts";
+
+/** A verb that changes something, or the first words of a command to paste. "" for what only reads or advises. */
+export function kindOfFix(next: Next): string {
+  if (next.kind === "run") return verbs.get(next.verb)?.kind === "read" ? "" : next.verb;
+  return (
+    /^kubectl(?: -n \S+)? (?!get|describe|logs)(\S+ [a-z]+)|^helm \S+/
+      .exec(next.paste ?? "")?.[0]
+      .replace(/ -n \S+/, "") ?? ""
+  );
+}
