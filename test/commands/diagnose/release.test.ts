@@ -89,7 +89,7 @@ test("Guarantee (diagnosis): a log line in a rollback's reason can't change what
       assert.ok(next?.kind === "run");
       const parsed = parse(commandOf(next, "production"), verbs);
       assert.ok(!isRefusal(parsed) && "typed" in parsed);
-      assert.deepEqual(parsed.typed, { target: "production:shop/deployment/checkout", to: "1" });
+      assert.deepEqual({ ...parsed.typed }, { target: "production:shop/deployment/checkout", to: "1" });
       assert.deepEqual([parsed.dryRun, parsed.share, parsed.namespace], [false, false, null]);
       assert.match(parsed.reason ?? "", /^It ends with[^<`]*$/);
     }),
