@@ -73,6 +73,7 @@ const diagnosed = [
   "scaledobjects.keda.sh",
   "verticalpodautoscalers.autoscaling.k8s.io",
   ...["gateways", "httproutes", "grpcroutes"].map((one) => `${one}.gateway.networking.k8s.io`),
+  "persistentvolumes",
   "storageclasses.storage.k8s.io",
   "ingressclasses.networking.k8s.io",
   "mutatingwebhookconfigurations.admissionregistration.k8s.io",

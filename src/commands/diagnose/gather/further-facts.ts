@@ -16,6 +16,7 @@ import { gatherHelmReleases } from "./of-helm.ts";
 import { gatherIngressFacts } from "./of-ingresses.ts";
 import { gatherOwners } from "./of-namespace.ts";
 import { gatherSparkFacts } from "./of-spark.ts";
+import { gatherVolumes } from "./of-volumes.ts";
 
 const maxWebhooks = 20;
 const maxItems = 5;
@@ -33,7 +34,7 @@ export async function gatherFurtherFacts(gathering: Gathering, target: Named | n
     ),
   ];
   await Promise.all([
-    gatherBlockers(gathering, now),
+    gatherBlockers(gathering, now).then(() => gatherVolumes(gathering)),
     gatherIngressFacts(gathering, target, now),
     webhooks(gathering, messages, target),
     aggregatedApis(gathering, target),
