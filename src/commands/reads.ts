@@ -71,6 +71,7 @@ const diagnosed = [
   ...usage,
   log,
   "scaledobjects.keda.sh",
+  ...["virtualservices", "destinationrules"].map((one) => `${one}.networking.istio.io`),
   "verticalpodautoscalers.autoscaling.k8s.io",
   ...["gateways", "httproutes", "grpcroutes"].map((one) => `${one}.gateway.networking.k8s.io`),
   "persistentvolumes",

@@ -14,6 +14,7 @@ const topics: Readonly<Record<string, string>> = {
   accounts: "Automation accounts and reports",
   runbooks: "Runbooks and schedules",
   incidents: "Incidents",
+  diagnosis: "Diagnosis",
   delivery: "Delivery",
   statements: "Approval service",
   agents: "Agents (MCP)",

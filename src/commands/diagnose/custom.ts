@@ -5,7 +5,7 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import { sparkGroup } from "../../kubernetes/spark/application.ts";
 import { isRoute } from "./custom/references.ts";
-import { failuresOf, isWorking } from "./custom/status.ts";
+import { failuresOf, isDeletionHeld, isWorking } from "./custom/status.ts";
 
 export const isCustomApi = (apiVersion: string): boolean =>
   apiVersion.includes("/") && !isBuiltInGroup(apiVersion.split("/")[0] ?? "");
@@ -22,5 +22,5 @@ export const reportsOwnState = (object: KubeObject): boolean =>
   isCustomApi(textAt(object, "apiVersion")) && !textAt(object, "apiVersion").startsWith(`${sparkGroup}/`);
 
 /** Without a sign either way, “looks well” would be a guess. */
-export const isJudgeable = (object: KubeObject): boolean =>
-  isWorking(object) || failuresOf(object).length > 0 || isRoute(object);
+export const isJudgeable = (object: KubeObject, now: number): boolean =>
+  isWorking(object) || isDeletionHeld(object, now) || failuresOf(object).length > 0 || isRoute(object);

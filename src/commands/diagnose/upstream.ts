@@ -9,16 +9,29 @@ import { keyOf, nameOf } from "./named.ts";
 import { type Call, callsOf, formatCall } from "./network/calls.ts";
 import { type Ranked, reachOf } from "./rank.ts";
 import { isReady } from "./release.ts";
+import { isAbout } from "./target.ts";
 import type { World } from "./world.ts";
 
 /** What a program does when something that it needs is away. */
-const symptoms =
-  /^(?:readiness-probe-fails|container-crashes|short-of-pods|rollout-late|job-failed|(?:liveness|startup)-probe-.*|init-.*)$/;
+const symptoms: ReadonlySet<string> = new Set([
+  "readiness-probe-fails",
+  "startup-probe-fails",
+  "liveness-probe-kills",
+  "init-container-hangs",
+  "container-crashes",
+  "container-exits",
+  "short-of-pods",
+  "rollout-late",
+  "job-failed",
+]);
 /** These cut off all callers although pods are ready. */
 const cutsOff = /^(?:service-(?:port|protocol)-.*|network-policy-blocks)$/;
 
 /** A caller may notice before the callee's own state shows it. */
 const slackMs = 5 * minuteMs;
+
+/** What the target calls is down, and nothing shows that the target suffers from it. */
+const besideWeight = 55;
 
 export function withUpstream(world: World, roots: readonly Ranked[]): readonly Ranked[] {
   const causes = roots.filter(({ isRisk }) => !isRisk);
@@ -46,17 +59,36 @@ export function withUpstream(world: World, roots: readonly Ranked[]): readonly R
   }
   const below = Map.groupBy(above.keys(), topOf);
   // A cause takes the place of its highest effect.
-  return [...new Set(roots.map(topOf))].map((root) => {
-    const calls = broken.get(root) ?? [];
-    const effects = (below.get(root) ?? []).flatMap((one): readonly Finding[] => [one, ...one.explains]);
-    const callers = [...new Map(calls.map((call) => [call.workload, call])).values()];
-    return {
-      ...root,
-      harmed: [...root.harmed, ...callers.map(({ workload }) => nameOf(workload))],
-      evidence: [...root.evidence, ...callers.slice(0, 2).map((call) => ({ says: formatCall(call), weight: 0 }))],
-      explains: [...root.explains, ...effects],
-    };
-  });
+  const tops = [...new Set(roots.map(topOf))];
+  // An operator or an app mostly repeats that something of its own fails. It may also have its own reason, so it stays.
+  const isEcho = (one: Ranked): boolean =>
+    one.cause === "custom-resource-not-ready" &&
+    causes.some(
+      (other) =>
+        other !== one &&
+        other.weight >= 50 &&
+        one.harmed.slice(1).some((own) => keyOf(own) === keyOf(other.on) && keyOf(own) === keyOf(other.object)),
+    );
+  const order = (one: Ranked): number => (one.isRisk ? 2 : Number(isEcho(one)));
+  return tops
+    .toSorted((a, b) => order(a) - order(b))
+    .map((root) => {
+      const calls = broken.get(root) ?? [];
+      const effects = (below.get(root) ?? []).flatMap((one): readonly Finding[] => [one, ...one.explains]);
+      const callers = [...new Map(calls.map((call) => [call.workload, call])).values()];
+      const isBeside =
+        effects.length === 0 && calls.length > 0 && !isAbout(world, { ...root, reach: reaches.get(root) ?? new Set() });
+      return {
+        ...root,
+        isBeside,
+        weight: isBeside ? Math.min(root.weight, besideWeight) : root.weight,
+        harmed: [...root.harmed, ...callers.map(({ workload }) => nameOf(workload))],
+        evidence: [...root.evidence, ...callers.slice(0, 2).map((call) => ({ says: formatCall(call), weight: 0 }))],
+        explains: [...root.explains, ...effects],
+      };
+    })
+    .toSorted((a, b) => Number(a.isRisk) - Number(b.isRisk) || Number(a.isBeside) - Number(b.isBeside))
+    .map(({ isBeside: _, ...root }) => root);
 }
 
 function isCutOff(world: World, cause: Ranked, { callee, pods }: Call): boolean {
@@ -68,7 +100,7 @@ function isCutOff(world: World, cause: Ranked, { callee, pods }: Call): boolean 
 }
 
 function isEffect(effect: Ranked, cause: Ranked, { harm, workload }: Call): boolean {
-  if (harm === "none" || !symptoms.test(effect.cause) || keyOf(effect.on) !== keyOf(nameOf(workload))) return false;
+  if (harm === "none" || !symptoms.has(effect.cause) || keyOf(effect.on) !== keyOf(nameOf(workload))) return false;
   return harm === "proven" || cause.since === null || effect.since === null || cause.since <= effect.since + slackMs;
 }
 

@@ -80,7 +80,11 @@ export function fakeCluster(
     return refuse("cluster-forbids", "Forbidden.", "Ask an admin.");
   };
   const kinds = [...new Map(objects.map((one) => [`${one.apiVersion} ${one.kind}`, one])).values()]
-    .map((one) => kindOf(textAt(one, "apiVersion"), textAt(one, "kind")))
+    .flatMap((one) =>
+      [textAt(one, "kind"), ...(one.kind === "ScheduledSparkApplication" ? ["SparkApplication"] : [])].map((kind) =>
+        kindOf(textAt(one, "apiVersion"), kind),
+      ),
+    )
     .filter(({ kind }) => !without.includes(kind));
   const cluster: Partial<Cluster> = {
     info: { name: asClusterName("test"), environment: "test", isDefault: true },

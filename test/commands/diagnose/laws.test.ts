@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { type Diagnosis, diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import type { Facts } from "../../../src/commands/diagnose/facts.ts";
 import { render } from "../../../src/commands/diagnose/gather/render.ts";
-import { keyOf, nameOf } from "../../../src/commands/diagnose/named.ts";
+import { keyOf, type Named, nameOf } from "../../../src/commands/diagnose/named.ts";
 import { at, listAt, numberAt, textAt } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
@@ -52,8 +52,13 @@ const failing = ({ causes }: Diagnosis) => causes.flatMap((one) => [one, ...one.
 
 /** More facts may give an object a better cause, or show that nothing needs it. */
 function assertWider(wide: Diagnosis, narrow: Diagnosis): void {
-  const told = new Set([...failing(wide), ...wide.risks].map(({ object }) => keyOf(object)));
-  const lost = narrow.causes.filter(({ object }) => !told.has(keyOf(object)));
+  const told = new Set(
+    [...failing(wide), ...wide.risks].flatMap(({ object, harmed }) => [object, ...harmed]).map(keyOf),
+  );
+  const isTold = (one: Named): boolean => told.has(keyOf(one));
+  const lost = narrow.causes.filter(
+    ({ object, harmed }) => !isTold(object) && !(harmed.length > 0 && harmed.every(isTold)),
+  );
   const questions = `${JSON.stringify(narrow.target)} in ${JSON.stringify(wide.target)}`;
   if (wide.unread.length === 0)
     assert.deepEqual(

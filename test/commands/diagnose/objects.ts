@@ -54,6 +54,7 @@ export const replicaSet = (revision: number, minutes: number): KubeObject =>
   object("apps/v1", "ReplicaSet", `checkout-${revision}`, {
     metadata: {
       ...owned("Deployment", "checkout"),
+      labels,
       creationTimestamp: ago(minutes),
       annotations: { "deployment.kubernetes.io/revision": String(revision) },
     },

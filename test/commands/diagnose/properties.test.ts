@@ -77,7 +77,7 @@ test("500 facts of others, loud ones among them, do not move a verdict about a w
 
 test("without its evidence a verdict goes", () => {
   for (const { cause, facts } of cases) {
-    const bare = { ...facts, objects: [], logs: [], signals: [] };
+    const bare = { ...facts, objects: [], logs: [], signals: [], helmReleases: [] };
     assert.deepEqual(diagnose(bare).causes, [], cause);
   }
 });

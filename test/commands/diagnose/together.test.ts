@@ -140,7 +140,7 @@ test("whoever asks about a Job or its CronJob is told why the Job failed", () =>
   const objects = [job, object("batch/v1", "CronJob", "report")];
   for (const [kind, name] of [["Job", "report-1"] as const, ["CronJob", "report"] as const])
     assert.deepEqual(causesOf(factsOf(objects, { target: { kind, namespace: "shop", name } })), ["job-failed"]);
-  assert.deepEqual(causesOf(factsOf(objects)), []);
+  assert.deepEqual(causesOf(factsOf(objects)), ["cron-last-run-failed"]);
 });
 
 test("what only looks like trouble gives nothing", () => {

@@ -91,7 +91,7 @@ function unwell(overview: Overview | null): readonly WorkloadRow[] {
 /** Pods in trouble that neither the row of a workload nor the result of a Job or Spark run speaks for. */
 const strayPods = (overview: Overview | null): readonly UnhealthyPod[] =>
   (overview?.troubled ?? []).filter(
-    ({ workload }) => !/^(?:Deployment|StatefulSet|DaemonSet|Rollout|Job|SparkApplication)\//.test(workload),
+    ({ workload }) => !/^(?:Deployment|StatefulSet|DaemonSet|Rollout|Job|SparkApplication|Pod)\//.test(workload),
   );
 
 function isGreen({ scope, failed = [], unread = [] }: ClusterStatus, overview: Overview): boolean {

@@ -1,4 +1,6 @@
 // Detects that no pod of the cluster's DNS is ready.
+import { memoizeWeak } from "../../../core/async/memoize.ts";
+import { at } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";
 import { changedAt } from "../conditions.ts";
@@ -6,11 +8,14 @@ import { linesOf, unresolved } from "../logged.ts";
 import { nameOf } from "../named.ts";
 import { isWanted } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
+import type { World } from "../world.ts";
 
 /** CoreDNS keeps the label of its predecessor. */
 const dnsLabel = { "k8s-app": "kube-dns" } as const;
 const isDns = (pod: KubeObject): boolean =>
   nameOf(pod).namespace === "kube-system" && labelsOf(pod)["k8s-app"] === dnsLabel["k8s-app"] && isWanted(pod);
+
+export const dnsPodsOf = memoizeWeak((world: World) => world.all("Pod").filter(isDns));
 
 export const dnsDown: Cause = {
   slug: "dns-down",
@@ -19,8 +24,9 @@ export const dnsDown: Cause = {
   shownBy: "The pods of CoreDNS, and logs of names that can't be resolved.",
   fix: "Mend CoreDNS.",
   find: (world) => {
-    const pods = world.all("Pod").filter(isDns);
-    const [first] = pods;
+    const pods = dnsPodsOf(world);
+    const off = world.all("Deployment").find((one) => isDns(one) && at(one, "spec", "replicas") === 0);
+    const [first = off] = pods;
     if (first === undefined || pods.some(isReady)) return [];
     const lost = world
       .all("Pod")
@@ -32,7 +38,13 @@ export const dnsDown: Cause = {
         since: changedAt(first, "Ready"),
         harmed: lost.length === 0 ? [workload] : lost.map(nameOf),
         says: "Names can't be resolved: the cluster's DNS is down",
-        evidence: [{ says: `None of the ${pods.length} pods of CoreDNS is ready.`, weight: 90 }],
+        evidence: [
+          {
+            says:
+              pods.length === 0 ? "CoreDNS is scaled to 0." : `None of the ${pods.length} pods of CoreDNS is ready.`,
+            weight: 90,
+          },
+        ],
         next: [{ kind: "run", label: "Diagnose it", verb: "diagnose", on: workload }],
       },
     ];

@@ -11,6 +11,7 @@ import { customCauses } from "./custom-resources.ts";
 import { deliveryCauses } from "./delivery.ts";
 import { budgetCauses } from "./disruption-budget.ts";
 import { dnsDown } from "./dns-down.ts";
+import { earlierFailures } from "./earlier-failures.ts";
 import { failedPods } from "./failed-pods.ts";
 import { helmCauses } from "./helm-release.ts";
 import { imageCauses } from "./image.ts";
@@ -44,6 +45,7 @@ import { sparkCauses } from "./spark.ts";
 import { statefulCauses } from "./stateful.ts";
 import { terminating } from "./terminating.ts";
 import { throttlingCauses } from "./throttled.ts";
+import { unexplained } from "./unexplained.ts";
 import { unschedulable } from "./unschedulable.ts";
 import { versionSkew } from "./version-skew.ts";
 import { volumes } from "./volumes.ts";
@@ -81,6 +83,7 @@ export const causes: readonly Cause[] = [
   ...readiness,
   ...jobs,
   ...unfinishedJobs,
+  ...earlierFailures,
   ...sparkCauses,
   ...rolloutCauses,
   ...customCauses,
@@ -97,6 +100,7 @@ export const causes: readonly Cause[] = [
   routeTargetMissing,
   ...certificateCauses,
   ...helmCauses,
+  ...unexplained,
   ...risks,
   ...signalCauses,
 ];

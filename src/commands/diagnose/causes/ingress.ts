@@ -167,10 +167,11 @@ const serviceIn = (ingress: KubeObject, address: string): string =>
   textAt(pathsOf(ingress).find((one) => one.address === address)?.backend, "service", "name");
 
 const claimsToo = (other: KubeObject, { address, type, backend }: Claim, ingress: KubeObject): boolean =>
-  inSameNamespace(other, ingress) &&
   textAt(other, "spec", "ingressClassName") === textAt(ingress, "spec", "ingressClassName") &&
   claims(other).some((one) => one.address === address && one.type === type) &&
-  serviceIn(other, address) !== textAt(backend, "service", "name");
+  (inSameNamespace(other, ingress)
+    ? serviceIn(other, address) !== textAt(backend, "service", "name")
+    : !address.startsWith("/"));
 
 function isOlder(one: KubeObject, other: KubeObject): boolean {
   const [a, b] = [one, other].map((ingress) => momentAt(ingress, "metadata", "creationTimestamp") ?? 0);

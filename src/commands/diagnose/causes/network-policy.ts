@@ -16,12 +16,14 @@ import {
   type Direction,
   isNew,
   likeliest,
+  type PeerTest,
   policiesOn,
   thisPod,
 } from "../network/policies.ts";
 import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
 import type { World } from "../world.ts";
+import { dnsPodsOf } from "./dns-down.ts";
 
 const namesOf = (policies: readonly KubeObject[]): string => policies.map((one) => nameOf(one).name).join(", ");
 
@@ -74,7 +76,7 @@ const blocksAll: Cause = {
         entrance === undefined
           ? "nobody"
           : `nobody from outside, such as the controller of ${entrance.kind} ${entrance.name},`;
-      const rule = `allows port ${ports[0]?.number}${entrance === undefined ? "" : " from another namespace that exists"}`;
+      const rule = `allows port ${ports[0]?.number}${entrance === undefined ? "" : " from another namespace"}`;
       return [
         {
           object: nameOf(policy),
@@ -161,6 +163,14 @@ const blocksCall: Cause = {
 /** OpenShift's DNS listens on 5353. */
 const dnsPorts = [53, 5353].map((number) => ({ number, name: "dns", protocol: "UDP" }));
 
+function theDns(world: World): PeerTest {
+  const [pod] = dnsPodsOf(world);
+  // An address may be that of a cache on the node.
+  return pod === undefined
+    ? anybodyOutside(world)
+    : (peer, policy) => at(peer, "ipBlock") !== undefined || thisPod(world, pod)(peer, policy);
+}
+
 const blocksNames: Cause = {
   slug: "network-policy-blocks-dns",
   layer: "configuration",
@@ -171,8 +181,7 @@ const blocksNames: Cause = {
     groupPodsBySymptom(world, (pod) => {
       const policies = isWanted(pod) ? policiesOn(world, pod, "Egress") : [];
       const policy = likeliest(policies, "Egress");
-      if (policy === undefined || dnsPorts.some((port) => allows(policies, "Egress", port, anybodyOutside(world))))
-        return null;
+      if (policy === undefined || dnsPorts.some((port) => allows(policies, "Egress", port, theDns(world)))) return null;
       const said = linesOf(world, pod).findLast((line) => unresolved.test(line));
       const isRecent = policies.some((one) => isNew(one, world.at));
       const call = callsOf(world).find(
@@ -189,7 +198,7 @@ const blocksNames: Cause = {
         object: nameOf(policy),
         says: `The network policy ${nameOf(policy).name} keeps ${formatPodCount(world, group)} from resolving names`,
         evidence: [
-          { says: `No rule allows port 53 ${hasPort ? "to another namespace that exists" : "by UDP"}.`, weight: 60 },
+          { says: `No rule allows port 53 ${hasPort ? "to the cluster's DNS" : "by UDP"}.`, weight: 60 },
           { says: sign, weight: 32 },
         ],
         next: [{ kind: "edit", says: "Add to its egress rules:", paste: names }],

@@ -4,7 +4,7 @@ import { minuteMs } from "../../../core/time/duration.ts";
 import { entrancesOf, hasReadyEndpoint, podsBehind } from "../backends.ts";
 import type { Cause } from "../cause.ts";
 import { keyOf, nameOf } from "../named.ts";
-import { isUnserved } from "../network/unserved.ts";
+import { aliasOf, isUnserved } from "../network/unserved.ts";
 import { isReady } from "../release.ts";
 import { momentAt } from "../times.ts";
 import { firstSeen } from "../world.ts";
@@ -86,10 +86,13 @@ const unserved =
       const selector = Object.entries(mapAt(service, "spec", "selector")).map(([key, value]) => `${key}=${value}`);
       const isAsked = world.target !== null && keyOf(world.target) === keyOf(on);
       if ((entrance !== undefined || isAsked) !== isNeeded) return [];
+      const [alias] = aliasOf(service);
       const why =
-        selector.length === 0
-          ? "It has no selector, and nobody has given it endpoints."
-          : `No pod or workload has the labels ${selector.join(", ")}.`;
+        alias !== undefined
+          ? `It stands for ${keyOf(alias)}, which does not exist.`
+          : selector.length === 0
+            ? "It has no selector, and nobody has given it endpoints."
+            : `No pod or workload has the labels ${selector.join(", ")}.`;
       return [
         {
           object: on,

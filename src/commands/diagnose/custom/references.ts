@@ -1,12 +1,16 @@
 // Reads from a custom resource what it serves (a workload that it scales, a route's services, a Secret) and what it relies on.
-import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { at, isJsonObject, type Json, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { type Named, nameOf } from "../named.ts";
 
 export const gatewayGroup = "gateway.networking.k8s.io";
 
+export const isVirtualService = (object: KubeObject): boolean =>
+  object.kind === "VirtualService" && textAt(object, "apiVersion").startsWith("networking.istio.io/");
+
 export const isRoute = (object: KubeObject): boolean =>
-  textAt(object, "apiVersion").startsWith(`${gatewayGroup}/`) && textAt(object, "kind").endsWith("Route");
+  isVirtualService(object) ||
+  (textAt(object, "apiVersion").startsWith(`${gatewayGroup}/`) && textAt(object, "kind").endsWith("Route"));
 
 /** Whoever writes an object chooses what it names, and a name becomes part of a request's path. */
 export const isName = (name: string): boolean => /^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/.test(name);
@@ -26,16 +30,44 @@ export const steeredBy = (object: KubeObject): readonly Named[] => [
   ...listAt(object, "spec", "targetRefs").flatMap((one) => named(object, one, "")),
 ];
 
+export interface BackendRef extends Named {
+  readonly port: Json | undefined;
+  /** Of Istio; "" for none. */
+  readonly subset: string;
+}
+
+/** The Service that a host of Istio means. Any other host with a dot is outside the cluster. */
+export function serviceOfHost(from: KubeObject, host: string): readonly Named[] {
+  const [, name = "", namespace = ""] = /^([^.]+)(?:\.([^.]+)\.svc\.cluster\.local)?$/.exec(host) ?? [];
+  return named(from, { name, namespace }, "Service");
+}
+
 /** A backend with weight 0 gets no requests. */
-export const backendRefsOf = (route: KubeObject): readonly (Named & { readonly port: Json | undefined })[] =>
-  listAt(route, "spec", "rules")
+export function backendRefsOf(route: KubeObject): readonly BackendRef[] {
+  const rules = ["rules", "http", "tcp", "tls"].flatMap((list) => listAt(route, "spec", list));
+  const ofGateway = rules
     .flatMap((rule) => listAt(rule, "backendRefs"))
     .filter((one) => at(one, "weight") !== 0 && textAt(one, "group") === "")
-    .flatMap((one) => named(route, one, "Service").map((service) => ({ ...service, port: at(one, "port") })));
+    .flatMap((one) =>
+      named(route, one, "Service").map((service) => ({ ...service, port: at(one, "port"), subset: "" })),
+    );
+  const ofIstio = rules
+    .map((rule) => listAt(rule, "route"))
+    .flatMap((all) => all.filter((one) => all.length === 1 || numberAt(one, 0, "weight") > 0))
+    .map((one) => at(one, "destination"))
+    .flatMap((to) =>
+      serviceOfHost(route, textAt(to, "host")).map((service) => ({
+        ...service,
+        port: at(to, "port", "number"),
+        subset: textAt(to, "subset"),
+      })),
+    );
+  return [...ofGateway, ...ofIstio];
+}
 
 /** What suffers when it fails, besides what it owns. */
 export function servedBy(object: KubeObject): readonly Named[] {
-  if (isRoute(object)) return backendRefsOf(object).map(({ port: _, ...service }) => service);
+  if (isRoute(object)) return backendRefsOf(object).map(({ kind, namespace, name }) => ({ kind, namespace, name }));
   const secret = (name: string) => named(object, { name }, "Secret");
   if (object.kind === "Certificate") return secret(textAt(object, "spec", "secretName"));
   if (object.kind === "ExternalSecret") return secret(textAt(object, "spec", "target", "name") || nameOf(object).name);

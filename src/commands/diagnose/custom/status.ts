@@ -2,6 +2,7 @@
 import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { momentAt } from "../times.ts";
 
 export interface Failure {
@@ -55,6 +56,12 @@ const isInactive = (object: KubeObject): boolean =>
   listAt(object, "status", "conditions").some(
     (one) => textAt(one, "type") === "Ready" && textAt(one, "status") !== "True" && resting.test(textAt(one, "reason")),
   );
+
+const deletingMs = 10 * minuteMs;
+
+export const isDeletionHeld = (object: KubeObject, now: number): boolean =>
+  listAt(object, "metadata", "finalizers").length > 0 &&
+  now - (momentAt(object, "metadata", "deletionTimestamp") ?? now) > deletingMs;
 
 const saysSo = (condition: Json): boolean =>
   vital.test(textAt(condition, "type")) && textAt(condition, "status") === "True";

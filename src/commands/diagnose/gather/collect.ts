@@ -43,7 +43,7 @@ async function ofObject(cluster: Cluster, clock: Clock, named: ObjectRef): Promi
   const now = clock.now();
   if (!isFactKind(named.kind.kind) && isBuiltInGroup(named.kind.group)) return notChecked(named);
   const gathering = new Gathering(cluster, clock, objectMs);
-  const found = await gathering.first(subjectOf(cluster, gathering, named), () => noAnswer(named));
+  const found = await gathering.first(subjectOf(cluster, gathering, named, now), () => noAnswer(named));
   if (isRefusal(found)) return found;
   const { ref: object } = found;
   const target = { kind: factKindOf(object.kind), namespace: object.namespace ?? "", name: object.name };
@@ -62,9 +62,9 @@ async function ofObject(cluster: Cluster, clock: Clock, named: ObjectRef): Promi
 }
 
 /** For a Deployment: the Rollout that runs its pods, the worst of several, unless the Deployment's own pods are in trouble. */
-async function subjectOf(cluster: Cluster, gathering: Gathering, ref: ObjectRef): Promise<Live | Refusal> {
+async function subjectOf(cluster: Cluster, gathering: Gathering, ref: ObjectRef, now: number): Promise<Live | Refusal> {
   const [object, all] = await Promise.all([
-    judgeable(cluster, ref),
+    judgeable(cluster, ref, now),
     isDeployment(ref) ? listReferringRollouts(cluster, ref.namespace, cluster.shared) : [],
   ]);
   if (isRefusal(object)) return object;
@@ -77,10 +77,10 @@ async function subjectOf(cluster: Cluster, gathering: Gathering, ref: ObjectRef)
     : { ref, object };
 }
 
-async function judgeable(cluster: Cluster, object: ObjectRef): Promise<KubeObject | Refusal> {
+async function judgeable(cluster: Cluster, object: ObjectRef, now: number): Promise<KubeObject | Refusal> {
   const live = await cluster.shared.read(object);
   if (live === null || isRefusal(live)) return live ?? gone(object);
-  if (isFactKind(factKindOf(object.kind)) || isJudgeable(live)) return live;
+  if (isFactKind(factKindOf(object.kind)) || isJudgeable(live, now)) return live;
   return refuse(
     "wrong-kind",
     `diagnose can't judge ${fullName(object)}. Its status tells neither that it works nor that it fails, or it is stopped on purpose.`,

@@ -87,7 +87,9 @@ const isEmpty = (slice: KubeObject): boolean => listAt(slice, "endpoints").lengt
 
 async function dns(gathering: Gathering): Promise<void> {
   if (!gathering.logs.some(({ text }) => unresolved.test(text))) return;
-  await gathering.list({ kind: "Pod", namespace: "kube-system", labelSelector: "k8s-app=kube-dns" });
+  const query = { namespace: "kube-system", labelSelector: "k8s-app=kube-dns" };
+  const pods = await gathering.list({ kind: "Pod", ...query });
+  if (pods.length === 0) await gathering.list({ kind: "Deployment", ...query });
 }
 
 async function headless(gathering: Gathering): Promise<void> {

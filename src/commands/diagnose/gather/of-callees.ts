@@ -1,19 +1,19 @@
 // Follows the way from callers to the Services that they name: the pods behind these, and the policies in between.
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
-import { waitingInit } from "../awaited.ts";
 import { isTrue } from "../conditions.ts";
-import { containersOf } from "../containers.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
+import { needsOf } from "../needs.ts";
 import { type Address, addressesOf, failedCallsOf, type Sources } from "../network/addresses.ts";
 import { isNew, policiesOn } from "../network/policies.ts";
+import { aliasOf } from "../network/unserved.ts";
 import { isWanted } from "../pod-groups.ts";
 import type { Gathering } from "./gathering.ts";
 import { gatherOwners } from "./of-namespace.ts";
 import { gatherPodFacts } from "./of-pods.ts";
 import { podsOf } from "./pods-of.ts";
 
-const maxLogs = 30;
+const maxSettings = 30;
 const maxCallees = 15;
 /** Callers of callers: a front end, its API and their database. */
 const maxDepth = 3;
@@ -26,30 +26,28 @@ export async function gatherCallees(gathering: Gathering, target: Named | null, 
     for (const key of all.keys()) followed.add(key);
     // Of a node, and beyond the first step, only what fails is followed.
     const asked = depth > 0 || target?.kind === "Node" ? callers.filter((pod) => !isTrue(pod, "Ready")) : callers;
-    await gatherLogs(gathering, asked);
+    await gatherSettings(gathering, asked, now);
     await follow(gathering, asked, now);
   }
+  const aliases = gathering.all("Service").flatMap(aliasOf);
+  await Promise.all(gathering.atMost(maxCallees, "ExternalName services", aliases).map((one) => gathering.read(one)));
   await gatherPeers(gathering, target, now);
 }
 
 const groupOf = (pod: KubeObject): string =>
   `${textAt(pod, "metadata", "ownerReferences", 0, "uid") || keyOf(nameOf(pod))} ${isTrue(pod, "Ready")}`;
 
-/** A container that runs and is not ready often logs what it waits for. */
-async function gatherLogs(gathering: Gathering, pods: readonly KubeObject[]): Promise<void> {
-  const waiting = pods.flatMap((pod) => {
-    const isRunning = textAt(pod, "status", "phase") === "Running";
-    return containersOf(pod)
-      .filter(({ name, isInit, isReady, waits }) =>
-        isInit ? name === textAt(waitingInit(pod), "name") : isRunning && !isReady && waits === "",
-      )
-      .filter(
-        ({ name }) => !gathering.logs.some((one) => keyOf(one.pod) === keyOf(nameOf(pod)) && one.container === name),
-      )
-      .map(({ name }) => ({ pod: nameOf(pod), name }));
-  });
-  const some = gathering.atMost(maxLogs, "containers that are not ready", waiting);
-  await Promise.all(some.map(({ pod, name }) => gathering.log(pod, name, false)));
+/** A new policy may cut off a pod that stays ready, whose ConfigMaps were not read. */
+async function gatherSettings(gathering: Gathering, callers: readonly KubeObject[], now: number): Promise<void> {
+  const changed = gathering
+    .all("NetworkPolicy")
+    .filter((one) => isNew(one, now))
+    .map((one) => nameOf(one).namespace);
+  const maps = callers
+    .flatMap(needsOf)
+    .filter((one) => one.kind === "ConfigMap" && changed.includes(one.namespace) && !gathering.has(one));
+  const unique = [...new Map(maps.map((one) => [keyOf(one), one])).values()];
+  await Promise.all(gathering.atMost(maxSettings, "ConfigMaps", unique).map((one) => gathering.read(one)));
 }
 
 async function follow(gathering: Gathering, callers: readonly KubeObject[], now: number): Promise<void> {

@@ -21,6 +21,8 @@ const steering = [
   "verticalpodautoscalers.autoscaling.k8s.io",
   `httproutes.${gatewayGroup}`,
   `grpcroutes.${gatewayGroup}`,
+  "virtualservices.networking.istio.io",
+  "destinationrules.networking.istio.io",
 ];
 const delivering = ["certificates.cert-manager.io", "externalsecrets.external-secrets.io"];
 const apps = [

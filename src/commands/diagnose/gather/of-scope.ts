@@ -41,10 +41,11 @@ export async function gatherScope(
   await gatherFromCache(gathering, seen, now);
   if (!seen.live) gathering.leftOut.push("The bot's view of workloads and pods is out of date.");
   if (seen.isPartial) gathering.stop("You may list only some workloads and pods.");
+  if (isSmall) return;
   gathering.stop(
     namespace === null
       ? "Ready pods were not read, nor the services of namespaces in which all pods are ready. Name a namespace to have all of it checked."
-      : "Not all ready pods were read. Name a workload to have all of it checked.",
+      : "Ready pods were not read. Name a workload to have all of it checked.",
   );
 }
 

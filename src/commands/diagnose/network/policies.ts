@@ -78,7 +78,9 @@ export const anybodyOutside =
       .all("Namespace")
       .map((one) => nameOf(one).name)
       .filter((name) => name !== nameOf(policy).namespace);
-    return !world.isListed("Namespace", null) || others.some((name) => selectsNamespace(world, selector, name));
+    // It is surely wrong only if it spells the name of a namespace that lacks the label, as `name: kube-system` does.
+    const isMeant = Object.values(mapAt(selector, "matchLabels")).some((value) => others.includes(String(value)));
+    return !isMeant || others.some((name) => selectsNamespace(world, selector, name));
   };
 
 function isInBlock(block: Json | undefined, address: string): boolean {

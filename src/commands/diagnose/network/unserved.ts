@@ -1,18 +1,52 @@
 // Finds Services that nothing is behind, and guesses the workload that a selector was meant for.
-import { mapAt, textAt } from "../../../core/json/json.ts";
+import { at, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { nearest } from "../../../core/text/nearest.ts";
-import { endpointsOf, podsBehind, workloadsBehind, workloadsIn } from "../backends.ts";
-import { nameOf } from "../named.ts";
+import { endpointsOf, entrancesOf, podsBehind, workloadsBehind, workloadsIn } from "../backends.ts";
+import { keyOf, type Named, nameOf } from "../named.ts";
 import { revisionOf } from "../release.ts";
 import { momentAt } from "../times.ts";
 import { selects, templateLabels, type World } from "../world.ts";
+import { callsOf } from "./calls.ts";
+
+/** The Service in the cluster that an ExternalName stands for. */
+export function aliasOf(service: KubeObject): readonly (Named & { readonly kind: "Service" })[] {
+  const [, name, namespace] =
+    /^([a-z0-9-]+)\.([a-z0-9-]+)\.svc\.cluster\.local\.?$/.exec(textAt(service, "spec", "externalName")) ?? [];
+  return name === undefined || namespace === undefined ? [] : [{ kind: "Service", namespace, name }];
+}
+
+/** The idle half of a blue-green pair: nothing uses it, and the workload is reached by a service with the same port. */
+function isSpare(world: World, service: KubeObject, workload: KubeObject): boolean {
+  const key = keyOf(nameOf(service));
+  const isUsed =
+    (world.target !== null && keyOf(world.target) === key) ||
+    entrancesOf(world, service).length > 0 ||
+    callsOf(world).some(({ callee }) => callee === service);
+  const portOf = (one: KubeObject | undefined) => at(one, "spec", "ports", 0, "port");
+  return (
+    !isUsed &&
+    world
+      .dependents(nameOf(workload))
+      .map(world.get)
+      .some(
+        (other) =>
+          other?.kind === "Service" &&
+          portOf(other) === portOf(service) &&
+          textAt(other, "spec", "clusterIP") !== "None" &&
+          textAt(service, "spec", "clusterIP") !== "None" &&
+          textAt(service, "spec", "type") === textAt(other, "spec", "type"),
+      )
+  );
+}
 
 /** No endpoints, and no workload that has its labels or nearly so. */
 export function isUnserved(world: World, service: KubeObject): boolean {
   const { namespace } = nameOf(service);
   const endpoints = endpointsOf(world, service);
-  if (textAt(service, "spec", "type") === "ExternalName") return false;
+  if (textAt(service, "spec", "type") === "ExternalName") return aliasOf(service).some(world.isAbsent);
+  // The API server keeps its own endpoints.
+  if (namespace === "default" && nameOf(service).name === "kubernetes") return false;
   if (Object.keys(mapAt(service, "spec", "selector")).length === 0)
     return world.isListed("EndpointSlice", namespace) && (endpoints ?? []).length === 0;
   return (
@@ -51,5 +85,7 @@ export function meantBy(world: World, service: KubeObject, workloads: readonly K
       likeness: (older === undefined ? 0 : 100) + (isNamed ? 50 : 0) + equal + Number(isNear),
     };
   });
-  return found.filter(({ likeness }) => likeness > 0).toSorted((a, b) => b.likeness - a.likeness)[0];
+  return found
+    .filter(({ likeness, workload }) => likeness >= 50 || (likeness > 0 && !isSpare(world, service, workload)))
+    .toSorted((a, b) => b.likeness - a.likeness)[0];
 }

@@ -63,6 +63,11 @@ const released = (more: { isPending?: true }): Facts => ({
   ...all(app("ledger")),
   helmReleases: [{ namespace: "shop", name: "ledger", revision: 4, ...more }],
 });
+const alias = (externalName: string): Facts => ({
+  ...all(object("v1", "Service", "ledger", { spec: { type: "ExternalName", externalName } }), front),
+  absent: [{ kind: "Service", namespace: "books", name: "ledger" }],
+});
+const green = serviceWith("ledger-green", { selector: { app: "ledger", colour: "green" } });
 const empty = serviceWith("ledger", { selector: { app: "ledger" } });
 
 export const callCases: readonly Case[] = [
@@ -113,6 +118,16 @@ export const callCases: readonly Case[] = [
   },
   { cause: "service-selects-too-much", facts: sharing([]), near: sharing([{ containerPort: 8080 }]) },
   { cause: "service-without-endpoints", facts: all(empty, front), near: all(empty) },
+  {
+    cause: "service-without-endpoints",
+    facts: alias("ledger.books.svc.cluster.local"),
+    near: alias("ledger.example.com"),
+  },
+  {
+    cause: "service-selects-nothing",
+    facts: all(app("ledger"), green, ingress({ name: "ledger-green" })),
+    near: all(app("ledger"), green),
+  },
   { cause: "service-unused", facts: all(empty), near: all(app("ledger", { replicas: 0 })) },
   { cause: "webhook-without-server", facts: webhook("Fail"), near: webhook("Ignore") },
   {

@@ -1,8 +1,8 @@
-// Diagnosis cases for the status of custom resources: either polarity, nested conditions, phases, and routes.
+// Diagnosis cases for the status of custom resources: either polarity, nested conditions, phases and routes; and for old failures.
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../../src/core/kube/kube.ts";
 import { app } from "../apps.ts";
-import { ago, factsOf, object } from "../objects.ts";
+import { ago, factsOf, object, pod } from "../objects.ts";
 import type { Case } from "./case.ts";
 
 export const condition = (type: string, status: string, reason = "", minutes = 40): JsonObject => ({
@@ -38,6 +38,33 @@ const listening = (status: string) =>
 
 const backup = (name: string, phase: string, minutes: number): KubeObject =>
   object("velero.io/v1", "Backup", name, { metadata: { creationTimestamp: ago(minutes) }, status: { phase } });
+
+const ownerReferences = [{ kind: "CronJob", name: "weekly", uid: "uid-of-weekly", controller: true }];
+const oldJob = (metadata: JsonObject, type = "Failed"): KubeObject =>
+  object("batch/v1", "Job", "weekly-1", { metadata, status: having(condition(type, "True", "", 2_900)) });
+const weekly = (status: JsonObject) =>
+  factsOf([object("batch/v1", "CronJob", "weekly", { status }), oldJob({ ownerReferences })]);
+
+const istio = "networking.istio.io/v1";
+const subset = (name: string) =>
+  routed(
+    object(istio, "VirtualService", "site", {
+      spec: { http: [{ route: [{ destination: { host: "site", subset: name } }] }] },
+    }),
+    object(istio, "DestinationRule", "site", {
+      spec: { host: "site.shop.svc.cluster.local", subsets: [{ name: "v1" }] },
+    }),
+  );
+const deleted = (minutes: number) =>
+  factsOf([
+    object("queues.example.com/v1", "Broker", "orders", {
+      metadata: { deletionTimestamp: ago(minutes), finalizers: ["example.com/drain"] },
+    }),
+  ]);
+const bare = (minutes: number) =>
+  factsOf([
+    { ...pod("", { minutes, status: { ready: false } }), metadata: { name: "alone", namespace: "shop", uid: "alone" } },
+  ]);
 
 const cause = "custom-resource-not-ready";
 
@@ -88,5 +115,10 @@ export const conditionCases: readonly Case[] = [
     near: routed(route([condition("Accepted", "True")])),
   },
   { cause: "route-not-served", facts: routed(listening("True")), near: routed(listening("False")) },
+  { cause: "route-target-missing", facts: subset("v2"), near: subset("v1") },
+  { cause: "deletion-hangs", facts: deleted(45), near: deleted(2) },
+  { cause: "pod-not-ready", facts: bare(30), near: bare(1) },
+  { cause: "cron-last-run-failed", facts: weekly({}), near: weekly({ lastSuccessfulTime: ago(60) }) },
+  { cause: "failed-earlier", facts: factsOf([oldJob({})]), near: factsOf([oldJob({}, "Complete")]) },
   { cause: "route-target-missing", facts: routed(route([], 8080)), near: routed(route([])) },
 ];

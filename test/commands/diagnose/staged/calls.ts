@@ -52,6 +52,13 @@ export const callFaults: readonly Fault[] = [
     objects: ({ pick }) => [service(), ...pick([], [deployment()])],
   },
   {
+    cause: "deletion-hangs",
+    says: /finalizers are still there: example.com\/hold/,
+    laterMs: 15 * 60_000,
+    objects: () => [{ ...service(), metadata: { name: "app", finalizers: ["example.com/hold"] } }, deployment()],
+    steps: ({ kubectl, pick }) => kubectl(pick("delete service app --wait=false", "get service app")),
+  },
+  {
     cause: "service-unused",
     says: /Nothing is behind the service left-over/,
     isOfCluster: true,

@@ -1,0 +1,82 @@
+// Finds what is plainly not right where no other cause looks: a pod that stays unready, a deletion that does not end.
+import { listAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Cause } from "../cause.ts";
+import { isTrue } from "../conditions.ts";
+import { isDeletionHeld } from "../custom/status.ts";
+import { keyOf, nameOf } from "../named.ts";
+import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload } from "../pod-groups.ts";
+import { isPlaceholder, isStarting } from "../starting.ts";
+import { momentAt } from "../times.ts";
+import type { World } from "../world.ts";
+
+/** These have causes of their own for too few pods, or pods that are not meant to become ready. */
+const speakForPods = [
+  "Deployment",
+  "StatefulSet",
+  "DaemonSet",
+  "Job",
+  "CronJob",
+  "SparkApplication",
+  "ScheduledSparkApplication",
+];
+
+function isUnspokenFor(world: World, pod: KubeObject): boolean {
+  if (world.target !== null && keyOf(world.target) === keyOf(nameOf(pod))) return true;
+  const owner = textAt(pod, "metadata", "ownerReferences", 0, "kind");
+  const isRun = textAt(pod, "spec", "restartPolicy") === "Never" && textAt(pod, "status", "phase") === "Running";
+  return !isRun && !speakForPods.includes(owner) && !speakForPods.includes(nameOf(world.workload(pod)).kind);
+}
+
+const podNotReady: Cause = {
+  slug: "pod-not-ready",
+  // Last, so that every cause of the pod stands above it.
+  layer: "signal",
+  means: "A pod has not become ready, and no workload counts it as missing. Alone, it says that no cause was found.",
+  shownBy: "The pod's condition Ready.",
+  fix: "Read the pod's events and its log.",
+  find: (world) =>
+    groupPodsBySymptom(world, (pod) => {
+      const isUnready = isWanted(pod) && textAt(pod, "status", "phase") !== "Failed" && !isTrue(pod, "Ready");
+      return isUnready && !isStarting(world, pod) && !isPlaceholder(pod) && isUnspokenFor(world, pod)
+        ? { key: "", since: null }
+        : null;
+    }).map((group) => ({
+      ...onWorkload(group),
+      says: `${formatPodCount(world, group)} did not become or stay ready`,
+      evidence: [
+        { says: `Its phase is ${textAt(group.pods[0], "status", "phase")}, and it is not ready.`, weight: 35 },
+      ],
+      next: [{ kind: "run", label: "Events", verb: "events", on: nameOf(group.pods[0] ?? group.workload) }],
+    })),
+};
+
+const deletionHangs: Cause = {
+  slug: "deletion-hangs",
+  layer: "network",
+  comesFrom: [],
+  means: "A service, an ingress or a custom resource was deleted over 10 minutes ago, and a finalizer still holds it.",
+  shownBy: "The object's deletionTimestamp and finalizers.",
+  fix: "Start the controller that owns the finalizer, so that it can clean up.",
+  find: (world) =>
+    [...world.all("Service"), ...world.all("Ingress"), ...world.custom]
+      .filter((object) => isDeletionHeld(object, world.at))
+      .map((object) => {
+        const on = nameOf(object);
+        return {
+          object: on,
+          since: momentAt(object, "metadata", "deletionTimestamp"),
+          harmed: [on],
+          says: `${on.kind} ${on.name} is being deleted and can't end`,
+          evidence: [
+            {
+              says: `Its finalizers are still there: ${listAt(object, "metadata", "finalizers").join(", ")}.`,
+              weight: 70,
+            },
+          ],
+          next: [{ kind: "run" as const, label: "Events", verb: "events", on }],
+        };
+      }),
+};
+
+export const unexplained: readonly Cause[] = [podNotReady, deletionHangs];
