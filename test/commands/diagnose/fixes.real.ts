@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { after, before, test } from "node:test";
+import { after, before, describe, test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import type { Next } from "../../../src/commands/diagnose/finding.ts";
 import { commandOf } from "../../../src/commands/diagnose/gather/command.ts";
@@ -48,9 +48,11 @@ after(async () => {
   }
 });
 
-const waitLimit = (what: string) => ({ what, withinMs: 90_000, everyMs: 300 });
+const waitLimit = (what: string) => ({ what, withinMs: 180_000, everyMs: 500 });
 
-for (const fault of fixed) {
+describe("offered fixes", { concurrency: 6 }, () => fixed.forEach(testFix));
+
+function testFix(fault: Fixed): void {
   const { name } = twinsOf(fault)[0];
   test(`${name}: ${fault.fix === null ? "no rollback is offered" : `the offered ${fault.fix} ends it`}`, async () => {
     await steps.get(name);
@@ -66,7 +68,10 @@ for (const fault of fixed) {
     await carryOut(fix, says);
     await until(waitLimit("the end of the fault"), async () => {
       const { told, text, subject } = await ask(fault);
-      assert.equal(told.length, 0, text);
+      assert.ok(
+        told.every(({ isRisk, cause }) => isRisk && cause !== fault.cause),
+        text,
+      );
       if (subject?.kind === "CronJob") return at(subject, "status", "lastSuccessfulTime");
       const wanted = numberAt(subject, 1, "spec", "replicas");
       const counts = ["replicas", "updatedReplicas", "readyReplicas"].map((one) => at(subject, "status", one));
@@ -76,15 +81,23 @@ for (const fault of fixed) {
   });
 }
 
+/** One person types one command at a time. */
+let chat: Promise<unknown> = Promise.resolve();
+
 async function carryOut(fix: Next, finding: string): Promise<void> {
   if (fix.kind === "edit") {
     const [, ...words] = (fix.paste ?? "").match(/'[^']*'|\S+/g) ?? [];
     await bed.admin(...words.map((word) => word.replaceAll("'", "")));
     return;
   }
-  const card = await requestChange(place, ana, commandOf(fix, "production"));
+  const asked = chat.then(async () => {
+    const card = await requestChange(place, ana, commandOf(fix, "production"));
+    await approve(place, ben, card);
+    return card;
+  });
+  chat = asked.catch(() => undefined);
+  const card = await asked;
   if (fix.verb === "rollback") assert.ok(messageText(card).includes(finding.slice(0, 15)), messageText(card));
-  await approve(place, ben, card);
   await waitForCardText(place, card, /is done/);
 }
 

@@ -3,12 +3,14 @@ import type { JsonObject } from "../../../../src/core/json/json.ts";
 import { bySpec } from "../../../cluster/kubelet.ts";
 import type { Fault, StagingTools } from "../staged/fault.ts";
 import {
+  budget,
   configMap,
   deployment,
   kindOf,
   node,
   type Pods,
   requesting,
+  service,
   statefulSet,
   template,
   whenReady,
@@ -173,8 +175,29 @@ export const fixed: readonly Fixed[] = [
       await change(hands, image("app:1.1"));
     },
   },
+  {
+    cause: "service-selects-nothing",
+    fix: "kubectl patch service",
+    objects: () => [deployment({ fate }), service({ selector: { app: "ap" } })],
+  },
+  {
+    cause: "budget-allows-nothing",
+    fix: "kubectl patch pdb",
+    objects: () => [deployment({ fate }, { replicas: 2 }), budget({ minAvailable: 2 })],
+  },
   { cause: "scaled-to-zero", fix: "scale", objects: () => [deployment({ fate }, { replicas: 0 })] },
 ];
 
 /** The kinds of fix that these faults do not carry out, each with the reason. */
-export const notCarriedOut: Readonly<Record<string, string>> = {};
+export const notCarriedOut: Readonly<Record<string, string>> = {
+  abort: "The controller of Argo Rollouts runs only in test/contracts/rollouts.real.ts, which tries the verb.",
+  undo: "The controller of Argo Rollouts runs only in test/contracts/rollouts.real.ts, which tries the verb.",
+  silence: "It changes Alertmanager, and is not meant to end a fault.",
+  restart: "It is offered for a volume's resize, which takes a CSI driver.",
+  "spark rerun": "It takes Spark. test/support/spark-story.ts carries it out on a fake operator.",
+  "spark suspend": "It takes Spark, and is not meant to end a fault.",
+  "helm rollback": "It takes a release that Helm itself left unfinished.",
+  "kubectl create role": "No program runs in the test bed's pods that could ask the API server.",
+  "kubectl patch hpa": "The test bed's pods use what an annotation says, however many there are.",
+  "kubectl set resources": "Throttling comes from a real kubelet's counters.",
+};

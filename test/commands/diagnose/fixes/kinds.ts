@@ -2,9 +2,13 @@
 import type { Next } from "../../../../src/commands/diagnose/finding.ts";
 import { verbs } from "../../../../src/commands/index.ts";
 
+/** "" for a verb that only reads. It may be followed by a word of its own, as in `metrics throttled`. */
+export const kindOfVerb = (verb: string): string =>
+  (verbs.get(verb) ?? verbs.get(verb.split(" ")[0] ?? ""))?.kind === "read" ? "" : verb;
+
 /** A verb that changes something, or the first words of a command to paste. "" for what only reads or advises. */
 export function kindOfFix(next: Next): string {
-  if (next.kind === "run") return verbs.get(next.verb)?.kind === "read" ? "" : next.verb;
+  if (next.kind === "run") return kindOfVerb(next.verb);
   return (
     /^kubectl(?: -n \S+)? (?!get|describe|logs)(\S+ [a-z]+)|^helm \S+/
       .exec(next.paste ?? "")?.[0]
