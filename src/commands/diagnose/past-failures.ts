@@ -40,7 +40,9 @@ const pastMs = 2 * minuteMs;
 function isRetried(world: World, pod: KubeObject, endedAt: number): boolean {
   const job = world.controller(pod);
   if (job?.kind !== "Job" || isTrue(job, "Failed") || numberAt(job, 0, "status", "failed") > 2) return false;
-  const lastedMs = endedAt - (momentAt(pod, "status", "startTime") ?? 0);
+  // A pod that lost its node did not fail by itself.
+  const isDisrupted = isTrue(pod, "DisruptionTarget");
+  const lastedMs = isDisrupted ? 0 : endedAt - (momentAt(pod, "status", "startTime") ?? 0);
   return world.pods(world.workload(job)).some((other) => {
     const start = momentAt(other, "status", "startTime") ?? 0;
     const runs = world.controller(other) === job && isTrue(other, "Ready");

@@ -6,7 +6,7 @@ import { selectorMatches, selectorText } from "../../kubernetes/selector.ts";
 import { containersOf, containerText } from "./containers.ts";
 import type { Evidence } from "./finding.ts";
 import { needsOf } from "./needs.ts";
-import { maxAllocatable, selectsNode } from "./node-rules.ts";
+import { isCordoned, maxAllocatable, selectsNode, taintText, untolerated } from "./node-rules.ts";
 import type { Unscheduled } from "./unscheduled.ts";
 import type { World } from "./world.ts";
 
@@ -105,16 +105,40 @@ const hostPortsOf = (pod: KubeObject): readonly number[] =>
 
 const claimsOf = (pod: KubeObject) => needsOf(pod).filter(({ kind }) => kind === "PersistentVolumeClaim");
 
-function placesOf(world: World, pod: KubeObject): string {
-  const claims = claimsOf(pod);
-  const places = claims.flatMap((claim) => {
+/** The pod's claims whose volumes can be used from some nodes only, with the terms that choose those. */
+const boundPlacesOf = (world: World, pod: KubeObject) =>
+  claimsOf(pod).flatMap((claim) => {
     const name = textAt(world.get(claim), "spec", "volumeName");
     const volume = world.get({ kind: "PersistentVolume", namespace: "", name });
-    const asked = listAt(volume, "spec", "nodeAffinity", "required", "nodeSelectorTerms", 0, "matchExpressions");
-    return asked.length === 0 ? [] : [`${claim.name} needs ${asked.map(requirementText).join(" and ")}`];
+    const terms = listAt(volume, "spec", "nodeAffinity", "required", "nodeSelectorTerms");
+    return terms.length === 0 ? [] : [{ claim, terms: terms.map((term) => listAt(term, "matchExpressions")) }];
   });
-  return few(places.length > 0 ? places : claims.map(({ name }) => name));
+
+const reachesVolumes = (world: World, pod: KubeObject, node: KubeObject): boolean =>
+  boundPlacesOf(world, pod).every(({ terms }) =>
+    terms.some((matchExpressions) => selectorMatches({ matchExpressions }, labelsOf(node))),
+  );
+
+function placesOf(world: World, pod: KubeObject): string {
+  const places = boundPlacesOf(world, pod).map(
+    ({ claim, terms: [asked = []] }) => `${claim.name} needs ${asked.map(requirementText).join(" and ")}`,
+  );
+  if (places.length === 0) return few(claimsOf(pod).map(({ name }) => name));
+  const there = world.all("Node").filter((node) => reachesVolumes(world, pod, node));
+  const why = there.map((node) => {
+    const [name, [taint]] = [textAt(node, "metadata", "name"), untolerated(pod, node)];
+    if (isCordoned(node)) return `${name} is cordoned`;
+    if (taint !== undefined) return `${name} has the taint ${taintText(taint)}`;
+    return selectsNode(pod, node) ? `${name} has no room for it` : `the pod does not select ${name}`;
+  });
+  return `${few(places)}${world.all("Node").length === 0 ? "" : `; ${few(why) || "no node is there"}`}`;
 }
+
+/** False if the node is too small for the pod even when empty, or can't use its volumes. */
+export const couldTake = (world: World, pod: KubeObject, node: KubeObject, resource: string): boolean =>
+  reachesVolumes(world, pod, node) &&
+  (resource === "" ||
+    requestIn(pod, resource).amount <= amountOf(resource, textAt(node, "status", "allocatable", resource)));
 
 function holdersOf(world: World, pod: KubeObject): string {
   const claims = claimsOf(pod).filter((one) =>
@@ -132,25 +156,31 @@ function holdersOf(world: World, pod: KubeObject): string {
 export const pinnedNodeOf = (pod: KubeObject): string =>
   textAt(pod, "spec", "affinity", "nodeAffinity", required, "nodeSelectorTerms", 0, "matchFields", 0, "values", 0);
 
-/** Returns evidence of what the pod requests, and whether any node is large enough. */
-export function requestOf(world: World, pod: KubeObject, resource: string): readonly Evidence[] {
-  const amountIn = (text: string): number => (resource === "cpu" ? cpuMillicores(text) : (quantity(text) ?? 0));
+const amountOf = (resource: string, text: string): number =>
+  resource === "cpu" ? cpuMillicores(text || "0") : (quantity(text) ?? 0);
+
+/** What the scheduler reserves for the pod. `says` is "" if it requests nothing. */
+function requestIn(pod: KubeObject, resource: string): { readonly amount: number; readonly says: string } {
   const asking = containersOf(pod)
     .map((one) => ({ one, text: textAt(one.spec, "resources", "requests", resource) }))
-    .filter(({ text }) => text !== "");
+    .filter(({ text }) => text !== "")
+    .map((request) => ({ ...request, amount: amountOf(resource, request.text) }));
   const running = asking.filter(({ one }) => !one.isInit || one.isSidecar);
-  const sum = running.reduce((total, { text }) => total + amountIn(text), 0);
+  const sum = running.reduce((total, { amount }) => total + amount, 0);
   // An init container runs alone, and the scheduler reserves whichever is more.
-  const [init] = asking
-    .filter(({ text }) => amountIn(text) > sum)
-    .toSorted((a, b) => amountIn(b.text) - amountIn(a.text));
-  if (asking.length === 0) return [];
-  const text =
-    init === undefined
-      ? `Each pod requests ${running.map(({ text }) => text).join(" + ")} ${resource}`
-      : `Its ${containerText(init.one)} requests ${init.text} ${resource}`;
-  const max = maxAllocatable(world.all("Node"), amountIn, resource);
-  return max !== null && (init === undefined ? sum : amountIn(init.text)) > max
-    ? [{ says: `${text}, which is more than any node has.`, weight: 10 }]
-    : [{ says: `${text}.`, weight: 0 }];
+  const [init] = asking.filter(({ amount }) => amount > sum).toSorted((a, b) => b.amount - a.amount);
+  if (init !== undefined)
+    return { amount: init.amount, says: `Its ${containerText(init.one)} requests ${init.text} ${resource}` };
+  const texts = running.map(({ text }) => text).join(" + ");
+  return { amount: sum, says: texts === "" ? "" : `Each pod requests ${texts} ${resource}` };
+}
+
+/** Returns evidence of what the pod requests, and whether any node is large enough. */
+export function requestOf(world: World, pod: KubeObject, resource: string): readonly Evidence[] {
+  const { amount, says } = requestIn(pod, resource);
+  if (says === "") return [];
+  const max = maxAllocatable(world.all("Node"), (text) => amountOf(resource, text), resource);
+  return max !== null && amount > max
+    ? [{ says: `${says}, which is more than any node has.`, weight: 10 }]
+    : [{ says: `${says}.`, weight: 0 }];
 }

@@ -72,6 +72,7 @@ test("Guarantee (diagnosis): a container that waits or keeps ending, for whateve
 const pulls = (said: string) => withPod({ status: waiting("ErrImagePull", said) });
 const waitsForNode = (reason: string, spec: JsonObject, ...more: readonly KubeObject[]) =>
   factsOf([unscheduled(`0/2 nodes are available: 2 ${reason}.`, { spec }), ...more]);
+const inZoneB = { key: "zone", operator: "In", values: ["b"] };
 const hostname = { topologyKey: "kubernetes.io/hostname", labelSelector: { matchLabels: { app: "checkout" } } };
 const tooBig = (minutes: number, reason: string, said: string, component: string) => {
   const waits = unscheduled("0/2 nodes are available: 2 Insufficient cpu.", { minutes });
@@ -234,6 +235,46 @@ const faults: Readonly<Record<string, readonly [Facts, RegExp]>> = {
     /init container load requests 40Gi memory, which is more than any node has/,
   ],
   "which volume": [waitsForNode("node(s) didn't match PersistentVolume's node affinity", mounting), /\(data\)/],
+  "which node a volume needs, and only that one is to be uncordoned": [
+    waitsForNode(
+      "node(s) didn't match PersistentVolume's node affinity",
+      mounting,
+      ...["a", "b"].map((zone) => node(`node-${zone}`, { labels: { zone }, spec: { unschedulable: true } })),
+      object("v1", "PersistentVolumeClaim", "data", { spec: { volumeName: "disk" } }),
+      object("v1", "PersistentVolume", "disk", {
+        metadata: { namespace: "" },
+        spec: { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [inZoneB] }] } } },
+      }),
+    ),
+    /data needs zone=b; node-b is cordoned(?!.*Uncordon node-a).*Uncordon node-b/,
+  ],
+  "a cordoned node that is too small is not to be uncordoned": [
+    waitsForNode(
+      "Insufficient cpu",
+      { containers: [{ name: "app", resources: { requests: { cpu: "9" } } }] },
+      node("node-1", { spec: { unschedulable: true } }),
+    ),
+    /^not-enough-cpu (?!.*Uncordon node-1)/,
+  ],
+  "which sidecar is not ready, also after a restart of last week": [
+    withPod(
+      {
+        minutes: 20_000,
+        conditions: [{ type: "Ready", status: "False", lastTransitionTime: ago(8) }],
+        spec: { initContainers: [{ name: "mesh", restartPolicy: "Always" }] },
+        podStatus: { initContainerStatuses: [{ name: "mesh", ...restarted(1, "Error", 1, 9_000, 60) }] },
+      },
+      ["Unhealthy", "Readiness probe failed: HTTP probe failed with statuscode: 503"],
+    ),
+    /^readiness-probe-fails .*fails in sidecar mesh with status 503/,
+  ],
+  "a claim that is deleted while a pod still uses it": [
+    factsOf([
+      object("v1", "PersistentVolumeClaim", "data", { metadata: { deletionTimestamp: ago(60) } }),
+      pod("checkout-1-a", { spec: mounting }),
+    ]),
+    /^volume-claim-deleted .*until checkout-1-a is gone/,
+  ],
   "a released volume": [
     staticClaim({ claimRef: { namespace: "shop", name: "data", uid: "earlier" } }, { phase: "Released" }),
     /^no-volume-fits (?!.*default).*disk-1 is Released/,

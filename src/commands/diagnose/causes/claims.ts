@@ -18,6 +18,9 @@ const provisioningMs = 2 * minuteMs;
 /** Provisioners back off, but retry at least this often. */
 const maxRetryIntervalMs = 10 * minuteMs;
 
+/** The pods of a deleted claim have usually ended by then. */
+const deletingMs = 5 * minuteMs;
+
 const claimsOf = (pod: KubeObject): readonly string[] =>
   listAt(pod, "spec", "volumes")
     .map((volume) => textAt(volume, "persistentVolumeClaim", "claimName"))
@@ -53,8 +56,14 @@ function unbound(world: World, claim: KubeObject): Unbound | null {
     return { why: "lost", said: lost?.message ?? "The claim's phase is Lost.", weight: 95, since: lost?.at ?? null };
   const deleted = momentAt(claim, "metadata", "deletionTimestamp");
   if (deleted !== null) {
-    const isNeeded = usersOf(world, nameOf(claim)).some((pod) => textAt(world.get(pod), "spec", "nodeName") === "");
-    return isNeeded ? { why: "deleted", said: "It stays only while a pod uses it.", weight: 95, since: deleted } : null;
+    const users = world.dependents(nameOf(claim)).flatMap((pod) => world.get(pod) ?? []);
+    const [holder] = users.filter((pod) => textAt(pod, "spec", "nodeName") !== "").map(nameOf);
+    const isNeeded = users.some((pod) => isWanted(pod) && textAt(pod, "spec", "nodeName") === "");
+    if (!isNeeded && world.at - deleted <= deletingMs) return null;
+    const finalizers = listAt(claim, "metadata", "finalizers").join(", ");
+    const said =
+      holder === undefined ? `Its finalizers: ${finalizers || "none"}.` : `It stays until ${holder.name} is gone.`;
+    return { why: "deleted", said, weight: 95, since: deleted };
   }
   if (phase !== "Pending") return null;
   const unfit = withoutFit(
@@ -218,7 +227,8 @@ export const claims: readonly Cause[] = [
     "deleted",
     {
       slug: "volume-claim-deleted",
-      means: "New pods can't start, because their PersistentVolumeClaim is being deleted.",
+      means:
+        "A PersistentVolumeClaim is being deleted: new pods can't use it, and it goes with the last one that does.",
       fix: "Set its volume's reclaim policy to Retain before the last pod ends, then make the claim again.",
     },
     (claim) => `the PersistentVolumeClaim ${nameIn(claim)} is being deleted, so no new pod may use it`,

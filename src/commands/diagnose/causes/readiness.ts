@@ -4,12 +4,16 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { Cause } from "../cause.ts";
 import { changedAt, conditionOf, isTrue } from "../conditions.ts";
-import { type Container, containersOf } from "../containers.ts";
+import { containerWith, eventsOfContainer } from "../container-trouble.ts";
+import { containersOf, containerText } from "../containers.ts";
 import { nameOf } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
+import { oneNodeEvidence } from "../restarts.ts";
+import { isStarting } from "../starting.ts";
 import { momentAt } from "../times.ts";
 import { lastSeen, type World } from "../world.ts";
+import { logStep } from "./crashes.ts";
 
 /** Programs need time to start. A pod that was ready before gets no such grace period. */
 const startingMs = 2 * minuteMs;
@@ -21,7 +25,7 @@ function unreadySince(world: World, pod: KubeObject): number | null {
   if (!isWanted(pod) || textAt(pod, "status", "phase") !== "Running" || isTrue(pod, "Ready") || since === null)
     return null;
   const began = momentAt(pod, "status", "startTime") ?? since;
-  return since - began > startingMs || world.at - began > startingMs ? since : null;
+  return since - began > startingMs || !isStarting(world, pod) ? since : null;
 }
 
 const probeFailures = (world: World, pod: KubeObject): readonly string[] =>
@@ -29,8 +33,6 @@ const probeFailures = (world: World, pod: KubeObject): readonly string[] =>
     .events(nameOf(pod))
     .filter((event) => textAt(event, "reason") === "Unhealthy" && world.at - lastSeen(event) < recentMs)
     .map((event) => textAt(event, "message"));
-
-const isRunning = ({ end, isInit, waits }: Container): boolean => !isInit && waits === "" && end === null;
 
 const probeFails: Cause = {
   slug: "readiness-probe-fails",
@@ -41,21 +43,28 @@ const probeFails: Cause = {
   find: (world) =>
     groupPodsBySymptom(world, (pod) => {
       const since = unreadySince(world, pod);
-      const container = containersOf(pod).find((one) => !one.isReady && isRunning(one));
-      const said = probeFailures(world, pod).find((text) => text.startsWith("Readiness probe"));
-      return since === null || container === undefined || said === undefined
-        ? null
-        : { key: container.name, since, said };
+      const container = containerWith(world, pod, "unready");
+      if (since === null || container === undefined) return null;
+      const said = eventsOfContainer(world, pod, container, "Unhealthy")
+        .map((event) => textAt(event, "message"))
+        .find((text) => text.startsWith("Readiness probe"));
+      const isProbed = said !== undefined || at(container.spec, "readinessProbe") !== undefined;
+      return isProbed ? { key: container.name, since, said, container, pod } : null;
     }).map((group) => {
+      const { said, container, pod } = group.sign;
       const release = releaseBehind(world, group);
+      const which = containersOf(pod).length > 1 ? ` in ${containerText(container)}` : "";
       return {
         ...onWorkload(group),
-        says: `the readiness probe of ${formatPodCount(world, group)} fails${reasonOf(group.sign.said)}`,
-        evidence: [{ says: group.sign.said, weight: 80 }, ...(release?.evidence ?? [])],
-        next: [
-          ...rollbackSteps(release, group.workload),
-          { kind: "run", label: "Log", verb: "logs", on: nameOf(group.pods[0] ?? group.workload) },
+        says: `the readiness probe of ${formatPodCount(world, group)} fails${which}${reasonOf(said ?? "")}`,
+        evidence: [
+          said === undefined
+            ? { says: `No event says why ${containerText(container)} is not ready.`, weight: 60 }
+            : { says: said, weight: 80 },
+          ...(release?.evidence ?? []),
+          ...oneNodeEvidence(world, group),
         ],
+        next: [...rollbackSteps(release, group.workload), logStep(pod, container, false)],
       };
     }),
 };
@@ -77,15 +86,20 @@ const wrongPort: Cause = {
   find: (world) =>
     groupPodsBySymptom(world, (pod) => {
       if (!isWanted(pod) || isTrue(pod, "Ready")) return null;
-      const said = probeFailures(world, pod).find((text) => /connection refused|port \S+ not found/.test(text));
+      const said = probeFailures(world, pod).find((text) =>
+        /connection refused|port \S+ not found|strconv\.Atoi/.test(text),
+      );
       if (said === undefined) return null;
       const kind = said.split(" ", 1)[0]?.toLowerCase() ?? "";
-      const wrong = containersOf(pod).flatMap((one) => wrongPortOf(one.spec, kind));
+      // A program that is starting refuses connections on every port.
+      const wrong = containersOf(pod)
+        .filter(({ isReady, restarts }) => !isReady && (restarts > 0 || !isStarting(world, pod)))
+        .flatMap((one) => wrongPortOf(one.spec, kind).map((port) => ({ ...port, container: containerText(one) })));
       const [port] = wrong;
       const since = problemSince(world, pod, ["Unhealthy"]);
       return port === undefined ? null : { key: `${kind} ${port.asks}`, since, said, kind, ...port };
     }).map((group) => {
-      const { kind, asks, has, said } = group.sign;
+      const { kind, asks, has, said, container } = group.sign;
       const release = releaseBehind(world, group);
       return {
         ...onWorkload(group),
@@ -93,7 +107,10 @@ const wrongPort: Cause = {
         evidence: [{ says: said, weight: 85 }, ...(release?.evidence ?? [])],
         next: [
           ...rollbackSteps(release, group.workload),
-          { kind: "edit", says: `Set the port of ${kind}Probe to ${has}, or open ${asks} in the program.` },
+          {
+            kind: "edit",
+            says: `Set the port of ${kind}Probe of ${container} to ${has}, or open ${asks} in the program.`,
+          },
         ],
       };
     }),

@@ -10,7 +10,7 @@ import { isUnhealthyNodeTaint, selectsNode, taintText, untolerated } from "../no
 import { formatPodCount, type Group, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import { type DependsOn, fieldsOf, isReady, releaseBehind, rollbackSteps } from "../release.ts";
 import type { Obstacle } from "../scheduler-message.ts";
-import { detailOf, pinnedNodeOf, requestOf } from "../scheduling-details.ts";
+import { couldTake, detailOf, pinnedNodeOf, requestOf } from "../scheduling-details.ts";
 import { autoscalerEvent, ordersNode, reporterOf } from "../starting.ts";
 import { cordonedFor, resourceIn, type Unscheduled, unscheduledOf } from "../unscheduled.ts";
 import type { World } from "../world.ts";
@@ -89,7 +89,8 @@ function findingOf(world: World, barrier: Barrier, group: Group<Unscheduled>) {
     cordoned: names.length === 0 ? "" : `${names.slice(0, 3).join(", ")} ${names.length === 1 ? "is" : "are"} cordoned`,
     taint: taints.map(taintText).slice(0, 2).join(", "),
   });
-  const uncordon = cordoned.slice(0, 2).map((node): Next => {
+  const helpful = cordoned.filter((node) => couldTake(world, pod, node, resourceIn(exclusion)));
+  const uncordon = helpful.slice(0, 2).map((node): Next => {
     const on = nameOf(node);
     return { kind: "run", label: `Uncordon ${on.name}`, verb: "uncordon", on };
   });
@@ -108,7 +109,7 @@ function findingOf(world: World, barrier: Barrier, group: Group<Unscheduled>) {
     ],
     next: [
       ...rollbackSteps(release, group.workload),
-      ...(["cordon", "room", "spread", "neighbours"].includes(obstacle) ? uncordon : []),
+      ...(["cordon", "room", "place", "spread", "neighbours"].includes(obstacle) ? uncordon : []),
       ...scaler.next,
       ...ofSurge(world, group),
       { kind: "edit" as const, says: barrier.edit(resourceIn(exclusion)), ...tolerationsFor(obstacle, taints) },

@@ -75,8 +75,10 @@ const resize: Cause = {
   fix: "Restart the pods that use it if the file system waits for that; otherwise read the storage system's words.",
   find: (world) =>
     world.all("PersistentVolumeClaim").flatMap((claim) => {
-      const waits = isTrue(claim, "FileSystemResizePending");
-      const condition = conditionOf(claim, waits ? "FileSystemResizePending" : "Resizing");
+      const failed = ["ControllerResizeError", "NodeResizeError"].find((type) => isTrue(claim, type));
+      // A restart does not help where the resize has failed.
+      const waits = failed === undefined && isTrue(claim, "FileSystemResizePending");
+      const condition = conditionOf(claim, failed ?? (waits ? "FileSystemResizePending" : "Resizing"));
       const since = momentAt(condition, "lastTransitionTime");
       const refused = Object.values(mapAt(claim, "status", "allocatedResourceStatuses")).find((one) =>
         String(one).endsWith("Infeasible"),

@@ -125,7 +125,7 @@ export const staticClaim = (volume: JsonObject, status: JsonObject = {}) =>
     }),
   ]);
 const deletedClaim = object("v1", "PersistentVolumeClaim", "data", {
-  metadata: { deletionTimestamp: ago(90) },
+  metadata: { deletionTimestamp: ago(2) },
   status: { phase: "Bound" },
 });
 const beingDeleted = '0/2 nodes are available: persistentvolumeclaim "data" is being deleted.';
