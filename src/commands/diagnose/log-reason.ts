@@ -16,6 +16,9 @@ const trace = /^\s+at |^\s*\.\.\. \d+ more|^goroutine \d+|^\t|^\s*File "|^Traceb
 const preface =
   /^(?:\d{4}-\d\d-\d\d[T ][\d:.,]+Z?\s*)?(?:\[?(?:error|fatal|panic|critical|err)\]?[:\s]\s*|Exception in thread "[^"]*"\s*)*/i;
 
+/** Evidence that quotes a log begins with this. */
+export const logPreface = "Its log ends with: ";
+
 const maxReasonLength = 160;
 
 /** Returns "" if no line gives a reason. */

@@ -52,7 +52,7 @@ export function ranked(world: World, found: readonly (readonly [Cause, Finding])
       const finding = withLasting(world, one.finding, own);
       return {
         ...finding,
-        next: finding.next.map((next) => withReason(next, finding.says)),
+        next: finding.next.map((next) => withReason(next, finding)),
         weight: weightOf(finding),
         explains: own.map(({ finding }) => finding),
         isRisk: one.cause.isRisk === true,

@@ -6,7 +6,8 @@ import { counted } from "../../core/text/plural.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { withoutHash } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
-import type { Evidence, Next } from "./finding.ts";
+import type { Evidence, Finding, Next } from "./finding.ts";
+import { logPreface } from "./log-reason.ts";
 import { nameOf } from "./named.ts";
 import { type Group, isWanted } from "./pod-groups.ts";
 import { momentAt } from "./times.ts";
@@ -140,11 +141,15 @@ export function rollbackSteps(release: Release | null, workload: KubeObject): re
       ];
 }
 
-/** Gives a rollback the finding as its reason, which those who approve it read. */
-export function withReason(next: Next, says: string): Next {
+/**
+ * Gives a rollback the finding as its reason, but without a line of a log: anybody may have written that, and those who
+ * approve read the reason as the requester's words, whether or not they may read logs.
+ */
+export function withReason(next: Next, { says, evidence }: Pick<Finding, "says" | "evidence">): Next {
   if (next.kind !== "run" || next.verb !== "rollback") return next;
-  // A finding quotes logs, and a flag counts even after `because`: no quotes, no markup, no word that begins with a dash.
-  const words = says
+  const logged = evidence.find((one) => one.says.startsWith(logPreface))?.says.slice(logPreface.length);
+  // A flag counts even after `because`: no quotes, no markup, no word that begins with a dash.
+  const words = (logged === undefined ? says : says.replace(`: ${logged}`, ""))
     .replaceAll(/[^\p{L}\p{N}.,:;/_=()%+'-]+/gu, " ")
     .split(" ")
     .map((word) => word.replace(/^['-]+/, "").replaceAll(/([=,])'+/g, "$1"))

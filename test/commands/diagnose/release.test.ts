@@ -29,7 +29,7 @@ function offered(...objects: readonly KubeObject[]): readonly string[] {
   return labels;
 }
 
-test("Guarantee (diagnosis): no rollback is offered to a release that starts the same pods", () => {
+test("Guarantee (diagnosis): No rollback is offered to a release that starts the same pods", () => {
   for (const key of ["kubectl.kubernetes.io/restartedAt", "checksum/config"])
     assert.deepEqual(offered(release(1, 900, v1), release(2, 5, v1, { [key]: "b" }), failing(crashing())), []);
   const injected = release(2, 5, v1, { "sidecar.istio.io/inject": "true" });
@@ -63,7 +63,7 @@ test("a release is blamed only if it changed what the cause depends on", () => {
   assert.deepEqual(offered(...sets, full), []);
 });
 
-test("Guarantee (diagnosis): a log line in a rollback's reason can't change what the rollback does", () => {
+test("Guarantee (diagnosis): The text of a finding can't change what its rollback does", () => {
   const [step] = rollbackSteps({ revision: 2, before: 1, evidence: [] }, deployment());
   assert.deepEqual(step?.kind === "run" && step.on, nameOf(deployment()));
   const pieces = [
@@ -85,7 +85,8 @@ test("Guarantee (diagnosis): a log line in a rollback's reason can't change what
   ];
   fc.assert(
     fc.property(fc.array(fc.constantFrom(...pieces), { maxLength: 12 }), (log) => {
-      const next = step === undefined ? undefined : withReason(step, `It ends with ${log.join("")}`);
+      const next =
+        step === undefined ? undefined : withReason(step, { says: `It ends with ${log.join("")}`, evidence: [] });
       assert.ok(next?.kind === "run");
       const parsed = parse(commandOf(next, "production"), verbs);
       assert.ok(!isRefusal(parsed) && "typed" in parsed);

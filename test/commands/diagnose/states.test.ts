@@ -44,7 +44,7 @@ const waitingReasons = `ContainerCreating PodInitializing RestartingAllContainer
   PostStartHookError RunContainerError KillContainerError CreatePodSandboxError OfALaterKubelet`.split(/\s+/);
 const endReasons = "Error Completed OOMKilled StartError ContainerCannotRun ContainerStatusUnknown OfALaterRuntime";
 
-test("Guarantee (diagnosis): a container that waits or keeps ending, for whatever reason, is named in a cause", () => {
+test("Guarantee (diagnosis): A container that waits or keeps ending, for whatever reason, is named in a cause", () => {
   const statuses = [
     ...waitingReasons.map((reason) => waiting(reason)),
     ...endReasons.split(" ").flatMap((reason) => [0, 1, 126, 137].map((code) => crashing(code, reason))),

@@ -6,7 +6,7 @@ import type { Cause } from "../cause.ts";
 import { containerWith } from "../container-trouble.ts";
 import { type Container, containersOf, containerText } from "../containers.ts";
 import type { Evidence, Next } from "../finding.ts";
-import { lastLineOf, reasonIn } from "../log-reason.ts";
+import { lastLineOf, logPreface, reasonIn } from "../log-reason.ts";
 import { nameOf } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
@@ -56,7 +56,7 @@ export const exitsCleanly: Cause = {
         says: `${upper(containerText(container))} ends with exit code 0 and is restarted again and again: its program does not keep running`,
         evidence: [
           { says: `${upper(formatPodCount(world, group))} restarted, the last time with exit code 0.`, weight: 80 },
-          ...(last === "" ? [] : [{ says: `Its log ends with: ${last}`, weight: 0 }]),
+          ...(last === "" ? [] : [{ says: `${logPreface}${last}`, weight: 0 }]),
           ...(release?.evidence ?? []),
         ],
         next: [
@@ -103,7 +103,7 @@ function evidenceOf({ restarts, end, waits }: Container, pods: string, why: stri
       says: `${upper(pods)} ${how} with exit code ${end?.exitCode}${signal === undefined ? "" : `, which is ${signal}`}.`,
       weight: why === "" && waits === "CrashLoopBackOff" ? 70 : 60,
     },
-    ...(why === "" ? [] : [{ says: `Its log ends with: ${why}`, weight: 25, isSaid: true } as const]),
+    ...(why === "" ? [] : [{ says: `${logPreface}${why}`, weight: 25, isSaid: true } as const]),
   ];
 }
 

@@ -8,7 +8,7 @@ import type { Cause } from "../cause.ts";
 import { changedAt, isTrue } from "../conditions.ts";
 import { containerWith, eventsOfContainer, troubleOf } from "../container-trouble.ts";
 import { containersOf, containerText } from "../containers.ts";
-import { lastLineOf } from "../log-reason.ts";
+import { lastLineOf, logPreface } from "../log-reason.ts";
 import { nameOf } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
@@ -44,7 +44,7 @@ const initHangs: Cause = {
         says: `${formatPodCount(world, group)} can't start: ${containerText(container)} does not end`,
         evidence: [
           { says: `It has run for ${formatMinutesToDays(world.at - (since ?? 0))}.`, weight: 70 },
-          ...(last === "" ? [] : [{ says: `Its log ends with: ${last}`, weight: 0 }]),
+          ...(last === "" ? [] : [{ says: `${logPreface}${last}`, weight: 0 }]),
           ...(release?.evidence ?? []),
         ],
         next: [...rollbackSteps(release, group.workload), logStep(pod, container, false)],

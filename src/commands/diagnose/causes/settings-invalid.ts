@@ -5,7 +5,7 @@ import type { Cause } from "../cause.ts";
 import { recentChangeEvidence } from "../changed.ts";
 import { troubleOf } from "../container-trouble.ts";
 import { type Container, containersOf } from "../containers.ts";
-import { reasonIn } from "../log-reason.ts";
+import { logPreface, reasonIn } from "../log-reason.ts";
 import type { Named } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, isWanted, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import { releaseBehind } from "../release.ts";
@@ -35,7 +35,7 @@ export const settingsInvalid: Cause = {
           // The file is named already.
           says: `${formatPodCount(world, group)} can't read ${file} of the ${what}: ${why.replace(/^\/\S+:\s+/, "")}`,
           evidence: [
-            { says: `Its log ends with: ${why}`, weight: 75, isSaid: true },
+            { says: `${logPreface}${why}`, weight: 75, isSaid: true },
             ...(settings === undefined ? [] : recentChangeEvidence(settings, group.since)),
           ],
           next: [{ kind: "edit", says: `Correct ${file} in the ${what}, then restart the workload.` }],
