@@ -9,6 +9,7 @@ import { whoami } from "../../src/commands/people/whoami.ts";
 import type { Clusters, Overview } from "../../src/core/ports/clusters.ts";
 import type { ComponentHealth } from "../../src/core/ports/health.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import { systemClock } from "../../src/core/time/system-clock.ts";
 import { entryOf } from "../../src/dispatch/parse/usage.ts";
 import { makePerson } from "../approvals/make.ts";
 import { noIdentity } from "../support/no-identity.ts";
@@ -237,14 +238,17 @@ async function statusOf(
       info: { name, environment: "test", isDefault: false },
       overview: () => overviews[names.indexOf(name)] ?? null,
       lookOver: async () => overviews[names.indexOf(name)] ?? null,
+      kinds: async () => [],
+      shared: {},
     }),
   } as unknown as Clusters;
   const health = { parts: () => parts };
-  const ready = status.ready?.({ clusters, health }, { target: { kind: "everything" } }, commandContext) ?? null;
+  const ports = { clusters, health, clock: systemClock };
+  const facts = await status.observe(ports, { target: { kind: "everything" } }, commandContext);
+  assert.ok(!isRefusal(facts));
+  const ready = status.ready?.(ports, { target: { kind: "everything" } }, commandContext) ?? null;
   assert.equal(ready === null, overviews.includes(null), "what is not known yet is not ready");
   if (ready !== null) return plainTextOf(ready);
-  const facts = await status.observe({ clusters, health }, { target: { kind: "everything" } }, commandContext);
-  assert.ok(!isRefusal(facts));
   return plainTextOf(status.answer(facts, { target: { kind: "everything" } }, commandContext));
 }
 

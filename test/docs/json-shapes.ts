@@ -30,7 +30,7 @@ export const diagnosisShape: readonly string[] = [
   "|---|---|",
   "| `version` | 1 |",
   "| `cluster`, `target` | what was asked about: `kind`, `namespace` and `name`, or null for the whole cluster |",
-  "| `state` | `failing`, `unsure` when no single cause is proven, or `well` |",
+  "| `state` | `failing`, `unsure` when no single cause is proven, `incomplete` when none was found and `unread` is not empty, or `well` |",
   "| `at`, `since` | when it was looked at, and when the trouble began, if anything tells |",
   "| `causes` | the likeliest first. `cause` is its name in [causes](causes.md); `object` is what to mend, `on` what fails; `since`, `says`; `weight` of 100, the sum of its `evidence`; `explains`, what would not be there without it; `next`, each a `command` of the bot or what to do by hand, with `paste` where there is text to paste |",
   "| `risks` | the same for what may fail later |",

@@ -77,13 +77,13 @@ async function read({ checks }: Pick<Ports, "checks">, { cluster, scope, overvie
     if (gaps.length > 0) unread.push(word);
     return items;
   };
-  const [corrected, jobs, crons, apps, rollouts] = await Promise.all([
+  const [corrected, jobs, apps, rollouts] = await Promise.all([
     withRollouts(cluster, overview, scope),
     all("Jobs"),
-    all("CronJobs"),
     all("Spark applications"),
     all("Rollouts"),
   ]);
+  const crons = failedJobs(jobs, []).length > 0 ? await all("CronJobs") : [];
   // A rule may hide an object from `status` by its kind or its name.
   const isShown = ({ object }: Pick<FailedRun, "object">) =>
     checks.denies("status", [{ kind: "object", object }]) === null;

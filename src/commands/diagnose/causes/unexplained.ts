@@ -1,6 +1,7 @@
 // Finds what is plainly not right where no other cause looks: a pod that stays unready, a deletion that does not end.
 import { listAt, textAt } from "../../../core/json/json.ts";
-import type { KubeObject } from "../../../core/kube/kube.ts";
+import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
+import { appLabel } from "../../../kubernetes/spark/application.ts";
 import type { Cause } from "../cause.ts";
 import { isTrue } from "../conditions.ts";
 import { isDeletionHeld } from "../custom/status.ts";
@@ -22,6 +23,8 @@ const speakForPods = [
 ];
 
 function isUnspokenFor(world: World, pod: KubeObject): boolean {
+  // The checks of Spark know how long a run may wait.
+  if (labelsOf(pod)[appLabel] !== undefined) return false;
   if (world.target !== null && keyOf(world.target) === keyOf(nameOf(pod))) return true;
   const owner = textAt(pod, "metadata", "ownerReferences", 0, "kind");
   const isRun = textAt(pod, "spec", "restartPolicy") === "Never" && textAt(pod, "status", "phase") === "Running";
