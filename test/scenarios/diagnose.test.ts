@@ -38,7 +38,7 @@ test("facts are read as the person who asks, and what they may not read is said"
   await testEnv.startBot();
   testEnv.cluster.forgetRequests();
   const answer = await sendCommand(testEnv, ana, "diagnose shop/cart");
-  assert.match(answer, /shop\/cart looks well[\s\S]*You may not read: nodes\./);
+  assert.match(answer, /shop\/cart shows nothing wrong, but not all was read[\s\S]*You may not read: nodes\./);
   const own = testEnv.cluster
     .requests()
     .filter((entry) => entry.impersonated === undefined && entry.user === "countersign");

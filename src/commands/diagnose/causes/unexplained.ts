@@ -1,13 +1,14 @@
 // Finds what is plainly not right where no other cause looks: a pod that stays unready, a deletion that does not end.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { appLabel } from "../../../kubernetes/spark/application.ts";
 import type { Cause } from "../cause.ts";
-import { isTrue } from "../conditions.ts";
+import { changedAt, isTrue } from "../conditions.ts";
 import { isDeletionHeld } from "../custom/status.ts";
 import { keyOf, nameOf } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload } from "../pod-groups.ts";
-import { isPlaceholder, isStarting } from "../starting.ts";
+import { isPlaceholder, isStarting, startOf } from "../starting.ts";
 import { momentAt } from "../times.ts";
 import type { World } from "../world.ts";
 
@@ -21,6 +22,9 @@ const speakForPods = [
   "SparkApplication",
   "ScheduledSparkApplication",
 ];
+
+/** Nothing says what it waits for, so it gets more time than a pod with a known cause. */
+const patienceMs = 10 * minuteMs;
 
 function isUnspokenFor(world: World, pod: KubeObject): boolean {
   // The checks of Spark know how long a run may wait.
@@ -36,12 +40,13 @@ const podNotReady: Cause = {
   // Last, so that every cause of the pod stands above it.
   layer: "signal",
   means: "A pod has not become ready, and no workload counts it as missing. Alone, it says that no cause was found.",
-  shownBy: "The pod's condition Ready.",
+  shownBy: "The pod's condition Ready, not true for 10 minutes.",
   fix: "Read the pod's events and its log.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => {
       const isUnready = isWanted(pod) && textAt(pod, "status", "phase") !== "Failed" && !isTrue(pod, "Ready");
-      return isUnready && !isStarting(world, pod) && !isPlaceholder(pod) && isUnspokenFor(world, pod)
+      const isLasting = world.at - (changedAt(pod, "Ready") ?? startOf(pod) ?? 0) > patienceMs;
+      return isUnready && isLasting && !isStarting(world, pod) && !isPlaceholder(pod) && isUnspokenFor(world, pod)
         ? { key: "", since: null }
         : null;
     }).map((group) => ({

@@ -35,6 +35,8 @@ const known = [...steering, ...delivering, ...apps, `gateways.${gatewayGroup}`];
 const idOf = ({ resource, group }: Kind): string => `${resource}.${group}`;
 
 export async function gatherCustomResources(gathering: Gathering, target: Named | null): Promise<void> {
+  // Its operator alone steers a Spark application.
+  if (target?.kind.endsWith("SparkApplication")) return;
   // Discovery has each group's preferred version first.
   const served = (await gathering.kinds()).filter(({ group }) => !isBuiltInGroup(group) && group !== sparkGroup);
   const kinds = [...Map.groupBy(served, idOf).values()].flatMap((versions) => versions.slice(0, 1));
