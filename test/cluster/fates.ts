@@ -75,6 +75,7 @@ const noDirectory = notMounted(`hostPath type check failed: {{ ${volume}.hostPat
 export const podFates = {
   runs: {},
   creating: creating(),
+  unready: { unready: "probe" },
   exits: backsOff(error),
   "exits-once": { ended: error },
   "exits-cleanly": backsOff({ exitCode: 0, reason: "Completed" }),

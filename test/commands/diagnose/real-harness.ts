@@ -52,7 +52,8 @@ export async function startRealHarness(laterMs: number, namespaces: readonly str
     const facts = await collect(cluster, later, target);
     if (isRefusal(facts)) throw new Error(facts.message);
     // The nodes would have renewed their leases by then.
-    return { ...facts, objects: facts.objects.filter(({ kind }) => kind !== "Lease"), signals: [] };
+    const unread = facts.unread.filter((one) => !one.includes("silent nodes"));
+    return { ...facts, objects: facts.objects.filter(({ kind }) => kind !== "Lease"), unread, signals: [] };
   };
   const ask = async (target: Target): Promise<Diagnosis> => diagnose(await factsOf(target));
   return {

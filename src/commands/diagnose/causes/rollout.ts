@@ -144,7 +144,7 @@ const nowhere: Cause = {
   find: ({ target, get }) => {
     const workload = target?.kind === "DaemonSet" ? get(target) : undefined;
     if (workload === undefined || at(workload, "status", "observedGeneration") === undefined) return [];
-    if (workloadState(workload).desired > 0) return [];
+    if (workloadState(workload).desired > 0 || numberAt(workload, 0, "status", "numberMisscheduled") > 0) return [];
     const [object, asked] = [nameOf(workload), nodeRequirementsText(at(workload, "spec", "template", "spec"))];
     return [
       {

@@ -63,7 +63,7 @@ export const containerFaults: readonly Fault[] = [
     fates: ["no-directory", "no-directory-once"],
     spec: { volumes: [{ name: "data", hostPath: { path: "/data", type: "Directory" } }] },
   }),
-  fated("short-of-pods", /0 of 1 pods are ready/, { fates: ["creating", "well"] }),
+  fated("short-of-pods", /0 of 1 pods are ready/, { fates: ["unready", "well"] }),
 
   fated("image-not-found", /has no image/, { fates: ["pull-not-found", "well"], container: misleading }),
   fated("image-pull-denied", /401 Unauthorized/, { fates: ["pull-denied", "well"] }),

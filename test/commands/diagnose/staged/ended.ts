@@ -62,11 +62,9 @@ export const endedFaults: readonly Fault[] = [
   {
     cause: "cron-job-still-runs",
     says: /its last Job still runs/,
-    objects: () => [cronJob("@every 3s")],
-    steps: async ({ pick, kubectl, wait }) => {
-      await wait("cronjob/app", "jsonpath={.status.active[0].name}");
-      await kubectl(`patch cronjob/app --patch={"spec":{"suspend":${pick(false, true)}}}`);
-    },
+    // In the near miss a Job runs too, but no next one is due.
+    objects: ({ pick }) => [cronJob(pick("@every 3s", "0 0 29 2 *"))],
+    steps: ({ pick, kubectl }) => kubectl(pick("get cronjob/app", "create job app-1 --from=cronjob/app")),
   },
   {
     cause: "cron-schedule-invalid",

@@ -30,8 +30,8 @@ export const serviceFaults: readonly Fault[] = [
     says: /Each of the 2 pods/,
     objects: ({ pick }) => [
       service(),
-      pod({ fate: "creating" }),
-      pod({ fate: pick("creating", "well") }, { name: "other" }),
+      pod({ fate: "unready" }),
+      pod({ fate: pick("unready", "well") }, { name: "other" }),
     ],
   },
   {

@@ -42,7 +42,7 @@ export const workloadFaults: readonly Fault[] = [
   {
     cause: "rollout-late",
     says: /has timed out progressing/,
-    objects: ({ pick }) => [deployment({ fate: pick("creating", "well") }, { progressDeadlineSeconds: 2 })],
+    objects: ({ pick }) => [deployment({ fate: pick("unready", "well") }, { progressDeadlineSeconds: 2 })],
   },
   {
     cause: "rollout-paused",
@@ -57,7 +57,7 @@ export const workloadFaults: readonly Fault[] = [
   {
     cause: "broken-pod-blocks-others",
     says: /app-0 is not ready, and 1 more pod waits/,
-    objects: ({ pick }) => [statefulSet({ fate: pick("creating", "well") }, { replicas: 2 })],
+    objects: ({ pick }) => [statefulSet({ fate: pick("unready", "well") }, { replicas: 2 })],
   },
   {
     cause: "broken-pod-blocks-update",
