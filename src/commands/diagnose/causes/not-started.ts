@@ -10,10 +10,10 @@ import { containerWith, eventsOfContainer, troubleOf } from "../container-troubl
 import { containersOf, containerText } from "../containers.ts";
 import { lastLineOf, logPreface } from "../log-reason.ts";
 import { nameOf } from "../named.ts";
-import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload } from "../pod-groups.ts";
+import { formatPodCount, groupPodsBySymptom, isWanted, lacksReadyPods, onWorkload } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";
-import { isStarting, pullUnderWay, slowStartMs, startOf } from "../starting.ts";
+import { isStarting, pullUnderWay, slowStartMs, startingMs, startOf } from "../starting.ts";
 import type { World } from "../world.ts";
 import { logStep } from "./crashes.ts";
 import { hasOwnCause } from "./not-created.ts";
@@ -25,13 +25,18 @@ const initHangs: Cause = {
   slug: "init-container-hangs",
   layer: "container",
   means: "An init container does not end, so the pod's other containers never start. Often it waits for something.",
-  shownBy: "An init container that has run for more than five minutes, and the last line of its log.",
+  shownBy:
+    "An init container that has run for five minutes, or two if the workload lacks pods, and the last line of its log.",
   fix: "Read its log, and see whether what it waits for is there.",
   find: (world) =>
     groupPodsBySymptom(world, (pod) => {
       const container = containerWith(world, pod, "init-runs");
       const since = container?.runsSince ?? startOf(pod);
-      if (container === undefined || world.at - (since ?? 0) <= initMs) return null;
+      if (container === undefined) return null;
+      // Where the pod is missed already, the init container is the better answer than "too few pods".
+      const workload = world.workload(pod);
+      const isMissed = /^(Deployment|\w+Set)$/.test(String(workload.kind)) && lacksReadyPods(workload);
+      if (world.at - (since ?? 0) <= (isMissed ? startingMs : initMs)) return null;
       // The failed Job that it waits for is the cause.
       if (world.all("Job").some((job) => isTrue(job, "Failed") && isAwaited(job, pod))) return null;
       return { key: container.name, since, container, pod };
@@ -43,7 +48,10 @@ const initHangs: Cause = {
         ...onWorkload(group),
         says: `${formatPodCount(world, group)} can't start: ${containerText(container)} does not end`,
         evidence: [
-          { says: `It has run for ${formatMinutesToDays(world.at - (since ?? 0))}.`, weight: 70 },
+          {
+            says: `It has run for ${formatMinutesToDays(world.at - (since ?? 0))}.`,
+            weight: world.at - (since ?? 0) > initMs ? 70 : 55,
+          },
           ...(last === "" ? [] : [{ says: `${logPreface}${last}`, weight: 0 }]),
           ...(release?.evidence ?? []),
         ],

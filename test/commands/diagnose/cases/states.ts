@@ -157,7 +157,7 @@ export const stateCases: readonly Case[] = [
     facts: withPod({ minutes: 9_000, status: restarted(1, "OOMKilled", 137, 20, 8_000) }),
     near: withPod({ minutes: 9_000, status: restarted(4, "Unknown", 255, 5, 600) }),
   },
-  { cause: "init-container-hangs", facts: inInit(25), near: inInit(4) },
+  { cause: "init-container-hangs", facts: inInit(25), near: inInit(1) },
   { cause: "startup-probe-fails", facts: warmsUp(12), near: warmsUp(8) },
   {
     cause: "container-fails",
