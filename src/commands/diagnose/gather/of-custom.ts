@@ -1,6 +1,6 @@
 // Gathers the custom resources that own, steer or route to the target of a diagnosis, and what those rely on.
 import { at, textAt } from "../../../core/json/json.ts";
-import type { Kind, KubeObject } from "../../../core/kube/kube.ts";
+import { type Kind, type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
 import { workloadState } from "../../../kubernetes/health.ts";
 import { sparkGroup } from "../../../kubernetes/spark/application.ts";
@@ -9,6 +9,7 @@ import { failuresOf } from "../custom/status.ts";
 import { reportsOwnState } from "../custom.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
 import { needsOf } from "../needs.ts";
+import { selects, templateLabels } from "../world.ts";
 import type { Gathering } from "./gathering.ts";
 
 /** Each kind and each object costs a request. */
@@ -16,9 +17,8 @@ const maxKinds = 80;
 const maxObjects = 20;
 const maxDepth = 3;
 
-const steering = [
-  "scaledobjects.keda.sh",
-  "verticalpodautoscalers.autoscaling.k8s.io",
+const steering = ["scaledobjects.keda.sh", "verticalpodautoscalers.autoscaling.k8s.io"];
+const routing = [
   `httproutes.${gatewayGroup}`,
   `grpcroutes.${gatewayGroup}`,
   "virtualservices.networking.istio.io",
@@ -30,7 +30,7 @@ const apps = [
   "kustomizations.kustomize.toolkit.fluxcd.io",
   "helmreleases.helm.toolkit.fluxcd.io",
 ];
-const known = [...steering, ...delivering, ...apps, `gateways.${gatewayGroup}`];
+const known = [...steering, ...routing, ...delivering, ...apps, `gateways.${gatewayGroup}`];
 
 const idOf = ({ resource, group }: Kind): string => `${resource}.${group}`;
 
@@ -54,7 +54,9 @@ async function listKinds(gathering: Gathering, kinds: readonly Kind[], target: N
     target?.kind === "Secret" ||
     gathering.all("Ingress").some((one) => at(one, "spec", "tls") !== undefined) ||
     gathering.all("Pod").some((pod) => needsOf(pod).some(({ kind }) => kind === "Secret"));
-  const usual = isWide ? known : [...steering, ...(usesSecrets() ? delivering : [])];
+  const usual = isWide
+    ? known
+    : [...steering, ...(isReached(gathering, target) ? routing : []), ...(usesSecrets() ? delivering : [])];
   const here = kinds.filter((kind) => kind.namespaced || namespace === null);
   const hasStatus = ({ verbs, subresources }: Kind) => verbs.includes("list") && subresources.includes("status");
   const others = isWide ? here.filter((kind) => hasStatus(kind) && !known.includes(idOf(kind))) : [];
@@ -64,6 +66,14 @@ async function listKinds(gathering: Gathering, kinds: readonly Kind[], target: N
       .atMost(maxKinds, "kinds of custom resources", others)
       .map((kind) => gathering.listCustom(kind, { namespace }, true)),
   ]);
+}
+
+/** Routes lead only to Services. */
+function isReached(gathering: Gathering, target: Named | null): boolean {
+  const object = target === null ? undefined : gathering.get(target);
+  if (object === undefined || object.kind === "Service" || isRoute(object)) return true;
+  const labels = [templateLabels(object), ...gathering.all("Pod").map(labelsOf)];
+  return gathering.all("Service").some((service) => labels.some((one) => selects(service, one)));
 }
 
 /** Failing pods have a cause of their own. Pods that are not there at all may be an operator's doing. */
