@@ -85,7 +85,7 @@ async function holdsWider(chosen: readonly Facts[]): Promise<void> {
 
 test("Guarantee (diagnosis): A wider question finds all that a narrower one finds, or says where it stopped", async () => {
   await fc.assert(fc.asyncProperty(some, holdsWider), {
-    numRuns: runs(200),
+    numRuns: scenes.length + runs(200),
     examples: scenes.map((one) => [[one]]),
     endOnFailure: true,
   });
@@ -165,7 +165,7 @@ test("Guarantee (diagnosis): “Well” is said only when nothing that was read 
       for (const asked of [null, ...chosen.map((_, index) => `shop${index}`), ...questions])
         await holdsWell(fake(), asked);
     }),
-    { numRuns: runs(200), examples: scenes.map((one) => [[one], []]), endOnFailure: true },
+    { numRuns: scenes.length + runs(200), examples: scenes.map((one) => [[one], []]), endOnFailure: true },
   );
 });
 

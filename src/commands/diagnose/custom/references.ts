@@ -5,7 +5,7 @@ import { type Named, nameOf } from "../named.ts";
 
 export const gatewayGroup = "gateway.networking.k8s.io";
 
-export const isVirtualService = (object: KubeObject): boolean =>
+const isVirtualService = (object: KubeObject): boolean =>
   object.kind === "VirtualService" && textAt(object, "apiVersion").startsWith("networking.istio.io/");
 
 export const isRoute = (object: KubeObject): boolean =>
