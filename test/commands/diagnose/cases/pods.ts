@@ -125,6 +125,7 @@ export const podCases: readonly Case[] = [
     "Pod was rejected: Node didn't have enough resource: cpu, requested: 2000, used: 3500, capacity: 4000",
   ),
   { cause: "stuck-terminating", facts: deleted(10, ["example.com/drain"]), near: deleted(-1) },
+  { cause: "stuck-terminating", facts: deleted(10), near: deleted(-1) },
   { cause: "command-cannot-run", facts: ends(128, "StartError", notThere), near: ends(1, "Error", "no such file") },
   { cause: "command-cannot-run", facts: ends(126, "Error", ""), near: ends(137, "Error", "") },
   { cause: "hook-fails", facts: hooked, near: without(hooked, ({ kind }) => kind === "Event") },

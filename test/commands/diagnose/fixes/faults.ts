@@ -15,6 +15,7 @@ import {
   template,
   whenReady,
 } from "../staged/manifests.ts";
+import { refusedFaults } from "../staged/refused.ts";
 
 export interface Fixed extends Omit<Fault, "says"> {
   /** The kind of fix that its finding must offer, as `kindOfFix` names it; null if it must offer no rollback. */
@@ -55,7 +56,32 @@ const cronJob = (schedule: string, container: JsonObject): JsonObject => {
   return kindOf("batch/v1", "CronJob")("app", { spec: { schedule, concurrencyPolicy: "Forbid", jobTemplate } });
 };
 
+/** Refused pods come first: a controller's wait before its next try doubles for as long as the fault lasts. */
 export const fixed: readonly Fixed[] = [
+  ...refusedFaults
+    .filter(({ cause }) => cause === "webhook-fails")
+    .slice(0, 1)
+    .map((fault) => ({ ...fault, fix: "kubectl patch validatingwebhookconfiguration" })),
+  {
+    cause: "missing-service-account",
+    variant: "restarted",
+    fix: "kubectl create serviceaccount",
+    objects: () => [
+      deployment({ fate, spec: worker }, { strategy: { type: "Recreate" } }),
+      kindOf("v1", "ServiceAccount")("worker"),
+    ],
+    steps: async (hands) => {
+      await whenReady(hands);
+      await hands.kubectl("delete serviceaccount/worker");
+      await restart(hands);
+    },
+  },
+  {
+    cause: "quota-exceeded",
+    fix: "kubectl patch resourcequota",
+    objects: () => [deployment({ fate, container: limited }), quota],
+    steps: (hands) => whenReady(hands).then(() => patch(hands, "deployment/app", { replicas: 2 })),
+  },
   released("container-crashes", image("app:2.0")),
   released("container-exits", image("script:1.0")),
   released("out-of-memory", image("app:3.0")),
@@ -95,26 +121,6 @@ export const fixed: readonly Fixed[] = [
       await change(hands, image("app:1.1"));
       await hands.wait("deployment/app", "jsonpath={.status.updatedReplicas}");
     },
-  },
-  {
-    cause: "missing-service-account",
-    variant: "restarted",
-    fix: "kubectl create serviceaccount",
-    objects: () => [
-      deployment({ fate, spec: worker }, { strategy: { type: "Recreate" } }),
-      kindOf("v1", "ServiceAccount")("worker"),
-    ],
-    steps: async (hands) => {
-      await whenReady(hands);
-      await hands.kubectl("delete serviceaccount/worker");
-      await restart(hands);
-    },
-  },
-  {
-    cause: "quota-exceeded",
-    fix: "kubectl patch resourcequota",
-    objects: () => [deployment({ fate, container: limited }), quota],
-    steps: (hands) => whenReady(hands).then(() => patch(hands, "deployment/app", { replicas: 2 })),
   },
   {
     cause: "stuck-terminating",
@@ -198,6 +204,7 @@ export const notCarriedOut: Readonly<Record<string, string>> = {
   "spark suspend": "It takes Spark, and is not meant to end a fault.",
   "helm rollback": "It takes a release that Helm itself left unfinished.",
   "kubectl create role": "No program runs in the test bed's pods that could ask the API server.",
+  "kubectl delete pod": "It takes a kubelet that fails to stop a pod on a node that stays ready.",
   "kubectl patch hpa": "The test bed's pods use what an annotation says, however many there are.",
   "kubectl set resources": "Throttling comes from a real kubelet's counters.",
 };
