@@ -30,7 +30,7 @@ export const serviceFaults: readonly Fault[] = [
     says: /Each of the 2 pods/,
     objects: ({ pick }) => [
       service(),
-      pod({ fate: "unready" }),
+      pod({ fate: pick("unready", "well") }),
       pod({ fate: pick("unready", "well") }, { name: "other" }),
     ],
   },
