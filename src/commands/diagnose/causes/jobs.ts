@@ -110,6 +110,11 @@ const activeOf = (world: World, cron: KubeObject): KubeObject | undefined => {
     .find((job) => job !== undefined && !isTrue(job, "Complete") && !isTrue(job, "Failed"));
 };
 
+/** A CronJob that waits for its last Job misses its times too, and that has its own cause. */
+const isBlocked = (world: World, cron: KubeObject): boolean =>
+  activeOf(world, cron) !== undefined &&
+  world.events(nameOf(cron)).some((event) => event.reason === ACTIVE && timesSeen(event) >= 2);
+
 const isStartedSince = (cron: KubeObject, event: KubeObject): boolean =>
   (momentAt(cron, "status", "lastScheduleTime") ?? 0) > lastSeen(event);
 
@@ -161,7 +166,7 @@ export const jobs: readonly Cause[] = [
     fix: "See whether the control plane was down or overloaded, and whether startingDeadlineSeconds is too short.",
     says: (cron) => `the CronJob ${nameOf(cron).name} missed its time`,
     edit: "Start a Job by hand if the run is needed, and raise spec.startingDeadlineSeconds.",
-    still: (_, cron, event) => !isStartedSince(cron, event),
+    still: (world, cron, event) => !isStartedSince(cron, event) && !isBlocked(world, cron),
   }),
   cronCause({
     slug: "cron-schedule-invalid",

@@ -56,6 +56,11 @@ export const jobCases: readonly Case[] = [
   { cause: "cron-schedule-missed", facts: missed({}), near: missed({ lastScheduleTime: ago(6) }) },
   { cause: "cron-schedule-missed", facts: missed({}), near: missed({}, { suspend: true }) },
   {
+    cause: "cron-schedule-missed",
+    facts: missed({}),
+    near: factsOf([active, stillRuns, event(active, "TooManyMissedTimes", "too many missed start times"), job([])]),
+  },
+  {
     cause: "cron-schedule-invalid",
     facts: unread({ timeZone: "Europe/Atlantis" }),
     near: unread({ timeZone: "Europe/Atlantis", suspend: true }),
