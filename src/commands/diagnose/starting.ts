@@ -25,7 +25,7 @@ export function isStarting(world: World, pod: KubeObject): boolean {
 }
 
 /** The time that the container's own probes give it. */
-export const probeDelayMs = ({ spec, isStarted }: Container): number =>
+const probeDelayMs = ({ spec, isStarted }: Container): number =>
   Math.max(
     isStarted ? 0 : patienceMs(at(spec, "startupProbe")),
     1_000 * numberAt(spec, 0, "readinessProbe", "initialDelaySeconds"),

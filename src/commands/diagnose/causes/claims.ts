@@ -56,7 +56,10 @@ function unbound(world: World, claim: KubeObject): Unbound | null {
     return { why: "lost", said: lost?.message ?? "The claim's phase is Lost.", weight: 95, since: lost?.at ?? null };
   const deleted = momentAt(claim, "metadata", "deletionTimestamp");
   if (deleted !== null) {
-    const users = world.dependents(nameOf(claim)).flatMap((pod) => world.get(pod) ?? []);
+    const users = world
+      .dependents(nameOf(claim))
+      .map(world.get)
+      .filter((pod) => pod !== undefined);
     const [holder] = users.filter((pod) => textAt(pod, "spec", "nodeName") !== "").map(nameOf);
     const isNeeded = users.some((pod) => isWanted(pod) && textAt(pod, "spec", "nodeName") === "");
     if (!isNeeded && world.at - deleted <= deletingMs) return null;
