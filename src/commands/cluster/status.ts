@@ -1,4 +1,5 @@
 // `status`: shows the health of all clusters, one cluster, a namespace or a workload.
+import type { Cluster, Clusters, OverviewScope } from "../../core/ports/clusters.ts";
 import type { ComponentHealth } from "../../core/ports/health.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
