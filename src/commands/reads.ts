@@ -69,9 +69,14 @@ const diagnosed = [
   ...rollouts,
   ...spark,
   ...secretSources,
-  ...apps,
+  ...owners,
   ...usage,
   log,
+  "scaledobjects.keda.sh",
+  ...["virtualservices", "destinationrules"].map((one) => `${one}.networking.istio.io`),
+  "verticalpodautoscalers.autoscaling.k8s.io",
+  ...["gateways", "httproutes", "grpcroutes"].map((one) => `${one}.gateway.networking.k8s.io`),
+  "persistentvolumes",
   "storageclasses.storage.k8s.io",
   "ingressclasses.networking.k8s.io",
   "mutatingwebhookconfigurations.admissionregistration.k8s.io",
@@ -82,7 +87,7 @@ const diagnosed = [
 
 /** What a verb reads besides its targets, the kinds that it shows and those that it writes. */
 const further: Readonly<Record<string, readonly Resource[]>> = {
-  status: rollouts,
+  status: [...rollouts, ...jobs, ...spark],
   diagnose: diagnosed,
   get: usual,
   describe: usual,
@@ -109,7 +114,7 @@ const further: Readonly<Record<string, readonly Resource[]>> = {
   canary: mesh,
   backups,
   backup: backups,
-  checks: [...usual, ...backups, ...roles, ...secretSources, ...usage, ...apps, ...rollouts, ...spark, log],
+  checks: [...diagnosed, ...backups, ...roles],
   versions: [...rollouts, ...jobs],
   "helm status": rollouts,
   "access review start": roles,

@@ -1,5 +1,8 @@
 // Lists all diagnosis cases. Every cause has at least one.
+
+import { callCases } from "./calls.ts";
 import type { Case } from "./case.ts";
+import { conditionCases } from "./conditions.ts";
 import { containerCases } from "./containers.ts";
 import { customCases } from "./custom.ts";
 import { endedCases } from "./ended.ts";
@@ -15,6 +18,7 @@ import { serviceCases } from "./services.ts";
 import { settingsCases } from "./settings.ts";
 import { signalCases } from "./signals.ts";
 import { sparkCases } from "./spark.ts";
+import { stateCases } from "./states.ts";
 import { storageCases } from "./storage.ts";
 import { workloadCases } from "./workloads.ts";
 
@@ -24,6 +28,7 @@ export const cases: readonly Case[] = [
   ...settingsCases,
   ...schedulingCases,
   ...podCases,
+  ...stateCases,
   ...storageCases,
   ...nodeCases,
   ...jobCases,
@@ -33,6 +38,8 @@ export const cases: readonly Case[] = [
   ...customCases,
   ...scalingCases,
   ...serviceCases,
+  ...callCases,
+  ...conditionCases,
   ...ingressCases,
   ...riskCases,
   ...signalCases,

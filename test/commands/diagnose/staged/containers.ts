@@ -16,7 +16,7 @@ const misleading = { image: "registry.example/api/orders-tls:1.0.403" };
 export const containerFaults: readonly Fault[] = [
   fated("container-crashes", /exit code 1: DATABASE_URL is not set/, { fates: ["exits", "exits-once"] }),
   fated("out-of-memory", /its limit of 64Mi/, {
-    fates: ["out-of-memory", "out-of-memory-once"],
+    fates: ["out-of-memory", "exits-once"],
     container: requesting({ memory: "64Mi" }),
   }),
   fated("command-cannot-run", /has no command serve/, {
@@ -63,7 +63,7 @@ export const containerFaults: readonly Fault[] = [
     fates: ["no-directory", "no-directory-once"],
     spec: { volumes: [{ name: "data", hostPath: { path: "/data", type: "Directory" } }] },
   }),
-  fated("short-of-pods", /0 of 1 pods are ready/, { fates: ["creating", "well"] }),
+  fated("short-of-pods", /0 of 1 pods are ready/, { fates: ["unready", "well"] }),
 
   fated("image-not-found", /has no image/, { fates: ["pull-not-found", "well"], container: misleading }),
   fated("image-pull-denied", /401 Unauthorized/, { fates: ["pull-denied", "well"] }),

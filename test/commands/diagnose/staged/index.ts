@@ -1,5 +1,6 @@
 // Lists the faults staged on the real test cluster, and the reason for each cause that is not staged.
 import { sparkCauses } from "../../../../src/commands/diagnose/causes/spark.ts";
+import { callFaults } from "./calls.ts";
 import { containerFaults } from "./containers.ts";
 import { endedFaults } from "./ended.ts";
 import type { Fault } from "./fault.ts";
@@ -8,6 +9,7 @@ import { nodeFaults } from "./nodes.ts";
 import { refusedFaults } from "./refused.ts";
 import { schedulingFaults } from "./scheduling.ts";
 import { serviceFaults } from "./services.ts";
+import { stateFaults } from "./states.ts";
 import { storageFaults } from "./storage.ts";
 import { workloadFaults } from "./workloads.ts";
 
@@ -15,11 +17,13 @@ import { workloadFaults } from "./workloads.ts";
 export const faults: readonly Fault[] = [
   ...containerFaults,
   ...serviceFaults,
+  ...callFaults,
   ...ingressFaults,
   ...refusedFaults,
   ...schedulingFaults,
   ...endedFaults,
   ...storageFaults,
+  ...stateFaults,
   ...workloadFaults,
   ...nodeFaults,
 ];
@@ -33,6 +37,15 @@ export const notStaged: Readonly<Record<string, string>> = {
   "argo-rollout-degraded":
     "The controller of Argo Rollouts runs only in test/contracts/rollouts.real.ts, which tries it.",
   "custom-resource-not-ready": "An operator writes its condition, and the test bed has none.",
+  "custom-resource-settling": "An operator writes its condition, and the test bed has none.",
+  "workload-controller-fails": "KEDA or the like writes its condition, and the test bed has none.",
+  "route-not-served": "A controller of the Gateway API writes its conditions, and the test bed has none.",
+  "route-target-missing": "The control plane of these faults does not serve the Gateway API.",
+  "ingress-rejected": "An ingress controller writes its event, and the test bed has none.",
+  "helm-release-stuck": "It goes by the age of a Secret as the API server tells it, which takes ten real minutes.",
+  "cron-last-run-failed": "It is a day older than the Job of job-failed, which is staged.",
+  "failed-earlier": "It is a day older than the Job of job-failed, which is staged.",
+  "pod-not-ready": "It is what remains when no cause is found, and each staged pod has one.",
   "volume-resize-waits": "A CSI driver's resizer writes its conditions, and the test bed has none.",
   "load-balancer-fails": "A cloud's controller manager writes its event, and the test bed has none.",
   "certificate-not-issued": "The test bed has no cert-manager.",

@@ -42,7 +42,7 @@ export const workloadFaults: readonly Fault[] = [
   {
     cause: "rollout-late",
     says: /has timed out progressing/,
-    objects: ({ pick }) => [deployment({ fate: pick("creating", "well") }, { progressDeadlineSeconds: 2 })],
+    objects: ({ pick }) => [deployment({ fate: pick("unready", "well") }, { progressDeadlineSeconds: 2 })],
   },
   {
     cause: "rollout-paused",
@@ -57,7 +57,7 @@ export const workloadFaults: readonly Fault[] = [
   {
     cause: "broken-pod-blocks-others",
     says: /app-0 is not ready, and 1 more pod waits/,
-    objects: ({ pick }) => [statefulSet({ fate: pick("creating", "well") }, { replicas: 2 })],
+    objects: ({ pick }) => [statefulSet({ fate: pick("unready", "well") }, { replicas: 2 })],
   },
   {
     cause: "broken-pod-blocks-update",
@@ -99,7 +99,7 @@ export const workloadFaults: readonly Fault[] = [
   scaled("autoscaler-blind", /external metric/, { metric: queue }),
   scaled("autoscaler-needs-requests", /container app requests no memory/, { container: {} }),
   scaled("autoscaler-at-maximum", /memory is at 90 %; the target is 50 %/, { uses: "90Mi" }),
-  scaled("autoscaler-without-target", /Deployment gone, which does not exist/, { target: "gone" }),
+  scaled("autoscaler-cannot-scale", /can't scale the Deployment gone/, { target: "gone" }),
   {
     ...scaled("api-unavailable", /external.metrics.k8s.io does not answer.*ServiceNotFound/, { metric: queue }),
     last: [
