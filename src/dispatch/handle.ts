@@ -21,6 +21,7 @@ import { isFirst } from "./once.ts";
 import { commandText } from "./parse/command-text.ts";
 import { defaultScopeOf } from "./parse/default-scope.ts";
 import { manifestForm } from "./parse/forms.ts";
+import { invoke } from "./parse/invoke.ts";
 import { withNextCommand } from "./parse/next-command.ts";
 import { parse } from "./parse/parse.ts";
 import type { Parsed } from "./parse/parsed.ts";
@@ -32,7 +33,6 @@ import { invokeCanI } from "./planned-question.ts";
 import { hiddenIn, withoutDetails } from "./privacy/commands.ts";
 import { privateRefusal } from "./privacy/messages.ts";
 import { recordedRefusal, refusal } from "./refused.ts";
-import { invokeTyped } from "./rollback-via-owner.ts";
 
 /** Pass `parsed` if the caller has already parsed the text. */
 export async function handle(
@@ -112,7 +112,7 @@ async function replyToPerson(handling: CommandDeps, input: CommandInput, { parse
   if (isRefusal(settled)) return recordedRefusal(handling, parsed, where, settled);
   const invoked = await (settled.action.name === "can-i"
     ? invokeCanI(deps.verbs, ports.clusters, { parsed: settled, context })
-    : invokeTyped(ports.clusters, settled, context));
+    : invoke(ports.clusters, settled, context));
   if (isRefusal(invoked)) return recordedRefusal(handling, parsed, where, invoked);
   const understood = { input, person, ports, parsed: withDocument.parsed, invoked, commandContext, context };
   switch (parsed.action.kind) {

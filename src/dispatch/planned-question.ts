@@ -14,7 +14,7 @@ import { parse } from "./parse/parse.ts";
 import type { Parsed, Verbs } from "./parse/parsed.ts";
 import type { DefaultScope } from "./parse/target-query.ts";
 import { questionAbout } from "./plan/question.ts";
-import { invokeTyped, planTyped } from "./rollback-via-owner.ts";
+import { planTyped } from "./rollback-via-owner.ts";
 
 /** null where verb and target alone make no plan, such as `scale` without a number. */
 export async function plannedQuestion(
@@ -29,7 +29,7 @@ export async function plannedQuestion(
   if (isRefusal(parsed) || parsed.action.kind !== "change" || parsed.typed.target === undefined) return null;
   if (checkEverAllowed(deps, parsed.action, person) !== null) return null;
   const context = { objects: [], cluster: null, namespace: null };
-  const typed = await invokeTyped(portsFor(person, parsed.action).clusters, parsed, context);
+  const typed = await invoke(portsFor(person, parsed.action).clusters, parsed, context);
   if (isRefusal(typed)) return null;
   const occasion = { commandContext: { ...commandContext, requestId: newRequestId(deps.random) }, digestKey: "can-i" };
   const { invoked, plan } = await planTyped(planner, typed, occasion);

@@ -7,7 +7,6 @@ import type { Clusters } from "../core/ports/clusters.ts";
 import { releaseIn } from "../core/records/helm.ts";
 import type { Plan } from "../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
-import { target } from "../core/verbs/params.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { claimsOf } from "../kubernetes/gitops/claimed-owners.ts";
 import {
@@ -28,20 +27,6 @@ import type { PlanInput } from "./plan/prepare.ts";
 import { aboutPlan, questionAbout, whereOf } from "./plan/question.ts";
 
 const verb = "rollback";
-
-/** Rollouts are looked for last: a workload keeps its name, and its rollback costs no further call. */
-export const invokeTyped: typeof invoke = async (clusters, parsed, context) => {
-  const invoked = await invoke(clusters, parsed, context);
-  const { action } = parsed;
-  if (action.name !== verb || !isRefusal(invoked) || !["no-such-target", "wrong-kind"].includes(invoked.code))
-    return invoked;
-  const params = {
-    ...action.params,
-    target: target({ kinds: ["rollouts.argoproj.io"], scope: "object", summary: "the Rollout" }),
-  };
-  const rollout = await invoke(clusters, { ...parsed, action: { ...action, params } }, context);
-  return isRefusal(rollout) && rollout.code !== "ambiguous-target" ? invoked : rollout;
-};
 
 type Planner = Pick<ExecutionDeps, "deps" | "portsFor">;
 type Occasion = Pick<PlanInput, "commandContext" | "digestKey">;

@@ -42,7 +42,7 @@ export const resume = defineChange({
           `To go past a pause step: \`/ops promote ${name}\``,
         );
       // Argo CD's and Flux's users say “resume” for the end of a suspension.
-      const [app] = claimsOf(live.object, live.ref);
+      const app = claimsOf(live.object, live.ref).find(({ otherwise }) => otherwise === undefined);
       const place = `${live.ref.cluster}:${app?.namespace ? `${app.namespace}/` : ""}`;
       const hint =
         app === undefined

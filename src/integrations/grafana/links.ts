@@ -18,7 +18,7 @@ const titles = {
   namespace: "Compute Resources / Namespace (Workloads)",
 } as const;
 
-const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "Job", "CronJob"];
+const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "Rollout", "Job", "CronJob"];
 
 /** Picks the dashboard that shows this kind of scope: a pod, a workload or a namespace. */
 export function dashboardFor(known: readonly Dashboard[], { namespace, object }: PagePlace): Dashboard | null {

@@ -9,7 +9,8 @@ import { type Index, mappingsOf } from "../../../src/integrations/elasticsearch/
 import { startProcess, tailsOf } from "../component-process.ts";
 import { freePorts } from "../ports.ts";
 import { until } from "../until.ts";
-import { findJava, installOpenSearch } from "./opensearch-install.ts";
+import { findJava } from "../../support/java.ts";
+import { installOpenSearch } from "./opensearch-install.ts";
 
 export interface OpenSearch {
   readonly url: string;
@@ -23,7 +24,7 @@ const dispatcher = new Agent({ pipelining: 0 });
 const nobody = "65534";
 
 export async function startOpenSearch(t: { after(work: () => Promise<void>): void }): Promise<OpenSearch> {
-  const [java, installed] = [findJava(), await installOpenSearch()];
+  const [java, installed] = [findJava("OpenSearch", 21), await installOpenSearch()];
   // It refuses to run as root, and another user may not be able to read the cache.
   const home = mkdtempSync(join(tmpdir(), "countersign-opensearch-"));
   cpSync(installed, home, { recursive: true });
