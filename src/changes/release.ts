@@ -10,12 +10,27 @@ import { operationLabelOf } from "./format.ts";
 import { objectView } from "./object.ts";
 
 export function releaseView(change: ReleaseChange): ChangeView {
-  const { cluster, namespace, action, from, base, set, fingerprint, objects, hooks } = change;
+  const { cluster, namespace, action, from, base, set, fingerprint, objects, hooks, chart } = change;
   const name = `Helm release ${cluster}:${namespace}/${change.name}`;
   const exactName = `${name} (revision ${from.revision})`;
-  const meaning = { kind: "release", cluster, namespace, name: change.name, action, from, base, set, fingerprint };
+  const pinned = chart === undefined ? {} : { chart: { ...chart } };
+  const meaning = {
+    kind: "release",
+    cluster,
+    namespace,
+    name: change.name,
+    action,
+    from,
+    base,
+    set,
+    fingerprint,
+    ...pinned,
+  };
+  const source =
+    chart === undefined ? [] : [`chart ${chart.name} ${chart.version} from ${chart.repository}, ${chart.digest}`];
   const diff = () => [...objects, ...hooks].map((one) => objectView(one).diff()).join("\n");
   const lines = () => [
+    ...source,
     ...hooks.map(({ object, events }) => visible(`hook ${events.join(", ")}: ${fullName(object)}`)),
     ...objects.flatMap(objectLines),
   ];
@@ -29,7 +44,7 @@ export function releaseView(change: ReleaseChange): ChangeView {
     diff,
     lines,
     card: () => ({ kind: "lines", title: exactName, lines: lines() }),
-    text: () => `${exactName}\n${diff()}`,
+    text: () => [exactName, ...source, diff()].join("\n"),
     json: () => ({
       ...meaning,
       objects: objects.map((one) => objectView(one).json()),

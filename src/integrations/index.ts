@@ -10,6 +10,7 @@ import { githubActions } from "./github-actions/index.ts";
 import { githubIssues } from "./github-issues/index.ts";
 import { gitlabIssues } from "./gitlab-issues/index.ts";
 import { grafana } from "./grafana/index.ts";
+import { helmRepositories, helmRepositoriesSection } from "./helm-repositories/index.ts";
 import { ical } from "./ical/index.ts";
 import { jaeger } from "./jaeger/index.ts";
 import { jira } from "./jira/index.ts";
@@ -48,10 +49,12 @@ export const systems: readonly ListedSystem[] = [
   queryEngine,
   dataosResources,
   operators,
+  helmRepositories,
 ];
 
 /** The configuration sections of systems that are not configured elsewhere, and of the systems that call the bot. */
 export const sections = [
   ...systems.filter(({ configured }) => configured === undefined).map(sectionOf),
+  helmRepositoriesSection,
   serviceSection,
 ];

@@ -1,5 +1,6 @@
-// Merges the values of a Helm release, and checks the integer range of `--set`.
-import { at, isJsonObject, type Json, type JsonObject } from "../core/json/json.ts";
+// Merges and assigns the values of a Helm release, and writes their paths as `--set` takes them.
+import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../core/json/json.ts";
+import type { Assignment, ValuePath } from "../core/records/helm.ts";
 
 /** Maps are merged, and everything else is replaced. */
 export function mergedValues(base: JsonObject, over: JsonObject): JsonObject {
@@ -9,6 +10,33 @@ export function mergedValues(base: JsonObject, over: JsonObject): JsonObject {
   });
   return { ...base, ...Object.fromEntries(merged) };
 }
+
+/** As `--set` changes the values of a file: an index changes one item, and a gap in a list is null. */
+export function assignedValues(base: JsonObject, assignments: readonly Assignment[]): JsonObject {
+  return mapAt(assignments.reduce<Json>((values, { path, value }) => withValue(values, path, value), base));
+}
+
+function withValue(old: Json | undefined, [step, ...rest]: ValuePath, value: Json): Json {
+  if (step === undefined) return value;
+  if (typeof step === "string") return { ...mapAt(old), [step]: withValue(at(mapAt(old), step), rest, value) };
+  const list = listAt(old);
+  return Array.from({ length: Math.max(list.length, step + 1) }, (_, index) =>
+    index === step ? withValue(list[index], rest, value) : (list[index] ?? null),
+  );
+}
+
+/** Whether a value at `path` is gone or replaced once `later` is assigned. */
+export function isReplacedBy(path: ValuePath, later: ValuePath): boolean {
+  const fork = later.findIndex((step, index) => step !== path[index]);
+  return fork === -1 || typeof later[fork] !== typeof path[fork];
+}
+
+/** Escapes only what must be, so that each path has one spelling. Source: helm pkg/strvals. */
+export const formatValuePath = (path: ValuePath): string =>
+  path
+    .map((step) => (typeof step === "number" ? `[${step}]` : `.${step.replaceAll(/[.,=[\\]/g, "\\$&")}`))
+    .join("")
+    .slice(1);
 
 /** Helm's `--set` takes larger digits as text. */
 export const isInt64 = (digits: string): boolean => BigInt.asIntN(64, BigInt(digits)) === BigInt(digits);

@@ -23,6 +23,7 @@ import { shortImage } from "../../kubernetes/images.ts";
 import type { Workload } from "../../kubernetes/live/neighbours.ts";
 import { readWithRollouts, type WorkloadWithRollouts } from "../../kubernetes/live/workload-ref.ts";
 import { isSameNormalized, normalizeObject } from "../../kubernetes/normalise.ts";
+import { markFailedInHelm } from "../helm/releases/failed-templates.ts";
 import { checkRolledOut, redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchWorkloads } from "./rights/access.ts";
 import { listMarkedRevisions } from "./workloads/bad-revisions.ts";
@@ -59,12 +60,12 @@ export const rollback = defineChange({
     target: target({ kinds: workloads, scope: "object", summary: "the workload" }),
     to: flagOf(revision, wholeNumber(revision)),
   },
-  needs: ["clusters", "pastChanges"],
+  needs: ["clusters", "manifests", "pastChanges"],
   observe: async (ports, args): Promise<Facts | Refusal> => {
     const live = await readWithRollouts(ports.clusters, args.target);
     if (isRefusal(live)) return live;
     const revisions = await listMarkedRevisions(ports, live);
-    return isRefusal(revisions) ? revisions : { live, revisions };
+    return isRefusal(revisions) ? revisions : { live, revisions: await markFailedInHelm(ports, live, revisions) };
   },
   decide: ({ live, revisions }, args, { approved = [] }) => {
     const name = fullName(live.ref);

@@ -50,6 +50,13 @@ export const helmRollback = defineChange({
     const title = `Roll back ${found.title} from revision ${found.newest.revision} to ${to.revision}`;
     const planned = await planRelease(found, { action: "rollback", base: to.revision, set: {}, next, title });
     if (isRefusal(planned)) return planned;
+    const isSame = found.current.fingerprint === next.fingerprint && found.current.chart === next.chart;
+    if (isSame && found.newest.status === "deployed" && releaseIn(planned.changes)?.objects.length === 0)
+      return refuse(
+        "already-so",
+        `Revision ${found.newest.revision} of ${found.title} is the same as revision ${to.revision}, so a rollback would change nothing.`,
+        `To choose another one: \`/ops helm history ${found.words}\``,
+      );
     const bad = badRevisionRisks("", to.revision, await problemOf(found, to, ports.pastChanges));
     return { ...planned, risks: [...bad, ...planned.risks] };
   },

@@ -3,8 +3,9 @@
 
 import type { JsonObject } from "../json/json.ts";
 import type { KubeObject } from "../kube/kube.ts";
-import type { NumberTypes, ReleaseChange, ReleaseName, SetValues } from "../records/helm.ts";
+import type { Assignment, PinnedChart, ReleaseChange, ReleaseName, StoredIntegers } from "../records/helm.ts";
 import type { Refusal } from "../refusal.ts";
+import type { ChartRepository } from "./chart-repositories.ts";
 import type { Manifests } from "./manifests.ts";
 
 /** The metadata of a revision's Secret. */
@@ -43,12 +44,32 @@ export interface ReleaseContent extends RevisionSummary {
   readonly hooks: readonly ReleaseHook[];
   readonly values: JsonObject;
   readonly defaults: JsonObject;
+  /** Of the chart. */
+  readonly version: string;
+  /** Whether Helm writes its objects with server-side apply. */
+  readonly isServerSide: boolean;
   readonly fingerprint: string;
+  /** Without the hooks of tests and installations. An upgrade runs neither, and many have random names. */
+  readonly upgradeFingerprint: string;
 }
 
 export interface RenderedRelease extends ReleaseContent {
-  /** `run` needs them for the same result. */
-  readonly numberTypes: NumberTypes;
+  /** `run` needs these two for the same result. Without `pin`, the chart is the stored one. */
+  readonly storedIntegers: StoredIntegers;
+  readonly pin: PinnedChart | undefined;
+  /** The new version has files in `crds/` that the running one lacks. */
+  readonly hasOtherCrds: boolean;
+  /** Unchanged values already give another checksum annotation than the stored one. */
+  readonly renewsChecksums: boolean;
+}
+
+export interface WantedUpgrade {
+  readonly assignments: readonly Assignment[];
+  /** Of the chart. Default: the running one. */
+  readonly version: string | undefined;
+  readonly repositories: readonly ChartRepository[];
+  /** When a request is planned again. Another archive under this version is refused. */
+  readonly approved: PinnedChart | undefined;
 }
 
 export interface HelmRun {
@@ -70,15 +91,15 @@ export interface Helm {
   showValues(values: JsonObject): Promise<JsonObject>;
   checkProgram(): Refusal | null;
   /**
-   * The stored chart with these values changed. Writes nothing. Refuses if the unchanged values do not give the stored manifest,
-   * or if two renders differ.
+   * The release after this upgrade. Writes nothing. Refuses if the running version of the chart does not give the stored
+   * manifest with unchanged values, or if two renders differ.
    */
-  render(head: RevisionHead, values: SetValues): Promise<RenderedRelease | Refusal>;
+  render(head: RevisionHead, wanted: WantedUpgrade): Promise<RenderedRelease | Refusal>;
   /**
    * Runs Helm to completion with the caller's role, and returns its redacted error or null. Only `history` shows what
    * was stored. A second rollback or upgrade for the same change writes nothing; a second test runs again.
    */
-  run(change: ReleaseChange, run: HelmRun): Promise<string | null>;
+  run(change: ReleaseChange, run: HelmRun, repositories: readonly ChartRepository[]): Promise<string | null>;
 }
 
 export type OpenHelm = (manifests: Manifests) => Promise<Helm>;

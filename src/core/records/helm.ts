@@ -1,5 +1,5 @@
 // Types for a change of a Helm release: one run of `helm`, with every object that it may touch.
-import type { JsonObject } from "../json/json.ts";
+import type { Json, JsonObject } from "../json/json.ts";
 import type { Locator } from "../kube/kube.ts";
 import type { Place } from "../policy/policy.ts";
 import type { PreviewedChange } from "./object-change.ts";
@@ -9,12 +9,24 @@ export interface ReleaseName {
   readonly name: string;
 }
 
-/** The values that an upgrade changes. They hold no credentials. */
-export interface SetValues {
-  /** An integer beyond 2^53 is the text of its digits. */
-  readonly set: JsonObject;
-  /** The dotted paths in `set` that are integers. */
-  readonly integers: readonly string[];
+/** Keys of maps, and indexes of lists. */
+export type ValuePath = readonly (string | number)[];
+
+/** One value that an upgrade changes. It is no credential. */
+export interface Assignment {
+  readonly path: ValuePath;
+  /** A scalar or an empty list. An integer beyond 2^53 is the text of its digits. */
+  readonly value: Json;
+  readonly isInteger: boolean;
+}
+
+/** One archive in a configured repository. */
+export interface PinnedChart {
+  readonly repository: string;
+  readonly name: string;
+  readonly version: string;
+  /** `sha256:…` of the archive. */
+  readonly digest: string;
 }
 
 /**
@@ -23,7 +35,9 @@ export interface SetValues {
  */
 export type StoredIntegers = "most" | "large" | "all" | "none";
 
-export interface NumberTypes extends Pick<SetValues, "integers"> {
+export interface NumberTypes {
+  /** In a change without `assignments`: the dotted paths in `set` that are integers. */
+  readonly integers?: readonly string[];
   readonly stored: StoredIntegers;
 }
 
@@ -37,6 +51,10 @@ export interface ReleaseChange extends ReleaseName {
   readonly base: number;
   /** The values that an upgrade changes. They hold no credentials. */
   readonly set: JsonObject;
+  /** How `set` changes the stored values, in order. Earlier versions of the bot merged it. The fingerprint covers the effect. */
+  readonly assignments?: readonly Assignment[];
+  /** What an upgrade runs. Absent: the chart that `base` stores. */
+  readonly chart?: PinnedChart;
   /** Only for an upgrade. Absent: every number is a float. The fingerprint covers its effect. */
   readonly numberTypes?: NumberTypes;
   /** A keyed hash of the manifests, hooks and values that Helm must store. */

@@ -1,5 +1,6 @@
 // Runs Helm for an approved change. The stored release says how it ended, also after a restart.
 
+import { chartRepositoriesFor } from "../../core/ports/chart-repositories.ts";
 import type { Helm } from "../../core/ports/helm.ts";
 import { formatRequester } from "../../core/records/agent.ts";
 import { formatReleaseArgs, isPending, type ReleaseChange, revisionAfter } from "../../core/records/helm.ts";
@@ -62,11 +63,8 @@ async function runUnderLease(
     }
   })();
   try {
-    const error = await helm.run(change, {
-      requestId: request.id,
-      requester: formatRequester(request.requester),
-      checkBeforeSend,
-    });
+    const run = { requestId: request.id, requester: formatRequester(request.requester), checkBeforeSend };
+    const error = await helm.run(change, run, chartRepositoriesFor(deps.systems, change.cluster));
     const found = await inspectRelease(helm, change, request.id);
     return error === null ? found : { ...found, says: `${found.says} Helm says: ${error}.` };
   } finally {

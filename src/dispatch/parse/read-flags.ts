@@ -83,8 +83,11 @@ function mergedValue(
 ): string | null {
   if (before === undefined || before === value) return value;
   if (key === null) return name === "reason" ? `${before}; ${value}` : null;
-  return params[key]?.isList === true ? `${before},${value}` : null;
+  return params[key]?.isList === true && !isOpen(before) ? `${before.replace(/(?<!\\),$/, "")},${value}` : null;
 }
+
+/** After a backslash or inside `{…}`, a comma would make the next value part of this one. */
+const isOpen = (value: string): boolean => /\\$|=\{[^}]*$/.test(value.replaceAll(/\\./gs, "_"));
 
 const flagPattern = /^(?:--([^=]+)|-([A-Za-z]))(?:=(.*))?$/s;
 

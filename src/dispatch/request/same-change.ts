@@ -4,7 +4,7 @@ import { holdsSecrets } from "../../changes/object-content.ts";
 import { canonicalJson } from "../../core/json/digest.ts";
 import { type Json, mapAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
-import { releaseIn } from "../../core/records/helm.ts";
+import { type ReleaseChange, releaseIn } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type PlannedChange, runbookChangeIn } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -37,7 +37,7 @@ export function isRepeatable(request: Request): boolean {
 export function reachesGoalOf(done: Request, request: Request): boolean {
   if (isSameChange(done, request)) return true;
   const [left, wanted] = [releaseIn(done.plan.changes), releaseIn(request.plan.changes)];
-  if (wanted !== undefined) return left?.action !== "test" && left?.fingerprint === wanted.fingerprint;
+  if (wanted !== undefined) return left !== undefined && left.action !== "test" && leavesSame(left, wanted);
   const made = objectChanges(done.plan.changes);
   if (request.plan.changes.length === 0) return false;
   return request.plan.changes.every((change) => {
@@ -46,6 +46,10 @@ export function reachesGoalOf(done: Request, request: Request): boolean {
     return same !== undefined && same.object.uid === change.object.uid && isMadeIn(change, same.after);
   });
 }
+
+/** Two versions of a chart may render the same. */
+const leavesSame = (done: ReleaseChange, wanted: ReleaseChange): boolean =>
+  done.fingerprint === wanted.fingerprint && done.chart?.digest === wanted.chart?.digest;
 
 /** Whether the object has every value that the change would write. null: there is no such object. */
 export function isMadeIn({ before, after }: PreviewedChange, object: KubeObject | null): boolean {
@@ -96,8 +100,10 @@ function contentOfChange(change: PlannedChange): Json {
       const fields = after && fieldDifferences(before, after).map((one) => [one.path, one.after ?? null]);
       return [fullName(object), object.uid, change.operation, mapAt(before, "status"), fields];
     }
-    case "release":
-      return [change.cluster, change.namespace, change.name, change.action, change.from.uid, change.fingerprint];
+    case "release": {
+      const { cluster, namespace, name, action, from, fingerprint, chart } = change;
+      return [cluster, namespace, name, action, from.uid, fingerprint, chart?.digest ?? null];
+    }
     default:
       return JSON.stringify(change);
   }

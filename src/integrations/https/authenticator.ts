@@ -40,6 +40,24 @@ export async function callWith(
   return send(isRead);
 }
 
+/** The same client certificate and further headers, with this bearer token or with no Authorization header. */
+export function withAuthorization(authenticator: Authenticator | undefined, token: string | null): Authenticator {
+  return {
+    secrets: () => authenticator?.secrets() ?? [],
+    async credentialFor(url, calling) {
+      const got: Credential | { readonly why: string } = (await authenticator?.credentialFor(url, calling)) ?? {
+        headers: {},
+      };
+      if ("why" in got) return got;
+      const { authorization: _, ...headers } = got.headers;
+      return {
+        headers: token === null ? headers : { ...headers, authorization: `Bearer ${token}` },
+        ...(got.clientCertificate && { clientCertificate: got.clientCertificate }),
+      };
+    },
+  };
+}
+
 const late = { why: "the bot did not get its credential in time" } as const;
 
 /** One caller's deadline must not end a renewal that others wait for. */

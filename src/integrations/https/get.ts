@@ -39,6 +39,8 @@ export interface CallOptions extends GetOptions {
   readonly onRedirect?: (location: string) => void;
   /** An answer over `maxBytes` loses its start instead of failing. */
   readonly keepsEnd?: true;
+  /** Receives the answer's bytes and headers. `text` is then empty unless the status is an error. */
+  readonly onBytes?: (bytes: Buffer, headers: Dispatcher.ResponseData["headers"]) => void;
 }
 
 /** The start of the reason for an oversized response. A caller that sees it may ask for fewer items. */
@@ -83,8 +85,10 @@ export async function call(url: URL, calling: CallOptions): Promise<CallResult> 
       if (typeof headers.location === "string") calling.onRedirect?.(headers.location);
       return failed(redirected);
     }
-    const text = await (calling.keepsEnd ? endOf : textOf)(body, calling.maxBytes);
-    if (text === null) return { kind: "unanswered", why: `${tooLarge} ${calling.maxBytes} bytes` };
+    const read = await (calling.keepsEnd ? endOf : bytesOf)(body, calling.maxBytes);
+    if (read === null) return { kind: "unanswered", why: `${tooLarge} ${calling.maxBytes} bytes` };
+    if (typeof read !== "string") calling.onBytes?.(read, headers);
+    const text = calling.onBytes !== undefined && statusCode < 300 ? "" : read.toString();
     return { kind: "answer", status: statusCode, retryAfter: String(headers["retry-after"] ?? ""), text };
   } catch (error) {
     const isUnsent = !wasConnected || certificateRefused.test(codeOf(error));
@@ -129,7 +133,7 @@ function checkUrl(url: URL, getting: GetOptions): string | null {
   return isIP(host) === 0 ? null : checkIpAddress(host, allowedFor(url, getting));
 }
 
-async function textOf(body: AsyncIterable<Uint8Array>, maxBytes: number): Promise<string | null> {
+async function bytesOf(body: AsyncIterable<Uint8Array>, maxBytes: number): Promise<Buffer | null> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   for await (const chunk of body) {
@@ -137,7 +141,7 @@ async function textOf(body: AsyncIterable<Uint8Array>, maxBytes: number): Promis
     if (size > maxBytes) return null;
     chunks.push(chunk);
   }
-  return Buffer.concat(chunks).toString("utf8");
+  return Buffer.concat(chunks);
 }
 
 async function endOf(body: AsyncIterable<Uint8Array>, maxBytes: number): Promise<string> {

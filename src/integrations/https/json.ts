@@ -1,10 +1,11 @@
 // A JSON HTTP client for one outside system. It turns failures into refusals that name the system.
 
+import { rootCertificates } from "node:tls";
 import { isJsonObject, type Json } from "../../core/json/json.ts";
-import { type JsonProblem, jsonLimits } from "../../core/json/read-json.ts";
+import { type JsonProblem, jsonLimits, tryJson } from "../../core/json/read-json.ts";
 import { readLargeJson } from "../../core/json/read-large-json.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { type Authenticator, callWith } from "./authenticator.ts";
+import { type Authenticator, callWith, withAuthorization } from "./authenticator.ts";
 import { serverErrorMessage } from "./error-message.ts";
 import { type CallOptions, type CallResult, call, tooLarge } from "./get.ts";
 
@@ -58,6 +59,28 @@ export interface JsonRequest {
   readonly signal?: AbortSignal;
 }
 
+export interface FileRequest {
+  readonly maxBytes: number;
+  /** Default: a minute. */
+  readonly timeoutMs?: number;
+  readonly headers?: Readonly<Record<string, string>>;
+  /** `bot`, the default, sends the configured credential. `token` replaces only its Authorization header. */
+  readonly as?: "bot" | "nobody" | { readonly token: string | null };
+}
+
+export interface FileAnswer {
+  /** 302 for any redirect. */
+  readonly status: number;
+  /** Not redacted: never show them. */
+  readonly bytes: Buffer;
+  /** The target of a redirect. */
+  readonly location: string | null;
+  /** The header `WWW-Authenticate`, or "". */
+  readonly challenge: string;
+  /** For a status from 400 up. */
+  readonly refusal: Refusal | null;
+}
+
 export class JsonApi {
   readonly #settings: JsonApiSettings;
 
@@ -68,6 +91,42 @@ export class JsonApi {
   /** The system's name in messages. */
   get system(): string {
     return this.#settings.system;
+  }
+
+  /** It may hold a secret. */
+  get base(): URL {
+    return new URL(this.#settings.base);
+  }
+
+  /** A GET of any address, under this server's address rules. The caller decides who gets the credential. */
+  async file(url: URL, { as = "bot", timeoutMs = 60_000, ...ask }: FileRequest): Promise<FileAnswer | Refusal> {
+    const { privateAddresses, ca, authenticator } = this.#settings;
+    const token = typeof as === "object" ? as.token : null;
+    const seen: { bytes: Buffer; location: string | null; challenge: string } = {
+      bytes: Buffer.alloc(0),
+      location: null,
+      challenge: "",
+    };
+    const calling: CallOptions = {
+      method: "GET",
+      maxBytes: ask.maxBytes,
+      timeoutMs,
+      privateAddresses,
+      headers: { ...(as === "bot" && this.#settings.headers), ...ask.headers },
+      // A server with a private CA may keep its files in a public storage service.
+      ...(ca !== undefined && { ca: url.origin === this.base.origin ? ca : [ca, ...rootCertificates].join("\n") }),
+      onRedirect: (location) => Object.assign(seen, { location }),
+      onBytes: (bytes, headers) => Object.assign(seen, { bytes, challenge: String(headers["www-authenticate"] ?? "") }),
+    };
+    const sender = typeof as === "object" ? withAuthorization(authenticator, token) : as === "bot" && authenticator;
+    const called = await (sender ? callWith(sender, url, { ...calling, isRead: true }) : call(url, calling));
+    if (seen.location !== null) return { ...seen, status: 302, refusal: null };
+    if (called.kind !== "answer") return this.unreachable(called.why);
+    if (called.status < 400) return { ...seen, status: called.status, refusal: null };
+    const text = withoutSecrets(this.#redacted(called.text), token === null ? [] : [token]);
+    // Only the configured server's own words are shown: it may name any other address.
+    const says = url.origin === this.base.origin ? serverErrorMessage(tryJson(text) ?? null, text) : "";
+    return { ...seen, status: called.status, refusal: this.#refusalOf({ ...called, says }).refusal };
   }
 
   /** The URL of one of the system's web pages, for links; null if the configured path holds a secret. */

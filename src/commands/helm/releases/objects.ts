@@ -3,6 +3,7 @@
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { type Call, fullName, type KubeObject, labelsOf, type ObjectRef, pathOf } from "../../../core/kube/kube.ts";
+import type { ReleaseContent } from "../../../core/ports/helm.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { mergedValues } from "../../../kubernetes/helm-values.ts";
@@ -21,17 +22,17 @@ interface Pair {
   readonly next?: KubeObject;
 }
 
-type Sides = Readonly<Record<"old" | "next", readonly KubeObject[]>>;
+type Sides = Readonly<Record<"old" | "next", Pick<ReleaseContent, "objects" | "isServerSide">>>;
 
 export async function touchedBy(found: FoundRelease, sides: Sides): Promise<readonly TouchedObject[] | Refusal> {
   const pairs = new Map<string, Pair>();
   for (const side of ["old", "next"] as const)
-    for (const content of sides[side]) {
+    for (const content of sides[side].objects) {
       const object = await refOf(found, content);
       if (isRefusal(object)) return object;
       pairs.set(fullName(object), { ...pairs.get(fullName(object)), object, [side]: content });
     }
-  const all = await mapConcurrently([...pairs.values()], 8, (pair) => touched(found, pair));
+  const all = await mapConcurrently([...pairs.values()], 8, (pair) => touched(found, pair, sides.next.isServerSide));
   return all.find(isRefusal) ?? all.filter((one): one is TouchedObject => one !== null);
 }
 
@@ -43,6 +44,7 @@ export async function refOf({ cluster, newest }: FoundRelease, content: KubeObje
 async function touched(
   { cluster }: FoundRelease,
   { object, old, next }: Pair,
+  isServerSide: boolean,
 ): Promise<TouchedObject | null | Refusal> {
   const live = await cluster.read(object);
   if (isRefusal(live)) return live;
@@ -52,7 +54,33 @@ async function touched(
   const comparable = object.kind.kind === "Secret" ? { ...live, stringData: mapAt(live, "data") } : live;
   const before = mapAt(declaredPart(comparable, mergedValues(next ?? {}, old ?? {})));
   const ref = { ...object, uid: textAt(live, "metadata", "uid") };
-  return { change: changeOf(ref, before, next ?? null), liveLabels: labelsOf(live) };
+  const change = changeOf(ref, before, next ?? null);
+  return { change: withReplicas(change, isServerSide && sharesReplicas(live)), liveLabels: labelsOf(live) };
+}
+
+const oneByDefault = ["Deployment.apps", "StatefulSet.apps", "ReplicaSet.apps", "Rollout.argoproj.io"];
+
+/** A chart stops setting the replicas when its autoscaler is turned on. They fall back to one, unless they `stay`. */
+function withReplicas(change: PreviewedChange, stay: boolean): PreviewedChange {
+  const { object, before, after } = change;
+  const isDropped =
+    typeof at(before, "spec", "replicas") === "number" && (at(after, "spec", "replicas") ?? null) === null;
+  if (before === null || after === null || !isDropped) return change;
+  if (!oneByDefault.includes(`${object.kind.kind}.${object.kind.group}`)) return change;
+  const having = (one: KubeObject, count: { readonly replicas?: number }): KubeObject => {
+    const { replicas: _, ...spec } = mapAt(one, "spec");
+    return { ...one, spec: { ...spec, ...count } };
+  };
+  return stay
+    ? { ...change, before: having(before, {}), after: having(after, {}) }
+    : { ...change, after: having(after, { replicas: 1 }) };
+}
+
+/** Server-side apply removes a field only if no other manager has it. */
+function sharesReplicas(live: KubeObject): boolean {
+  return listAt(live, "metadata", "managedFields").some(
+    (one) => textAt(one, "manager") !== "helm" && at(one, "fieldsV1", "f:spec", "f:replicas") !== undefined,
+  );
 }
 
 /** The live values of the fields that a manifest sets: changes by hand show, and the server's defaults do not. */

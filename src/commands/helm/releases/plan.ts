@@ -40,14 +40,14 @@ export function checkDeployed({ newest, title, words }: FoundRelease): Refusal |
   return refuse("unsupported-strategy", says, `Roll it back first: \`/ops helm rollback ${words}\``);
 }
 
-interface Wanted extends Pick<ReleaseChange, "action" | "base" | "set" | "numberTypes"> {
+interface Wanted extends Pick<ReleaseChange, "action" | "base" | "set" | "assignments" | "numberTypes" | "chart"> {
   readonly next: ReleaseContent;
   readonly title: string;
 }
 
 export async function planRelease(found: ChangeableRelease, wanted: Wanted): Promise<Draft | Refusal> {
   const { action, next, title } = wanted;
-  const all = action === "test" ? [] : await touchedBy(found, { old: found.current.objects, next: next.objects });
+  const all = action === "test" ? [] : await touchedBy(found, { old: found.current, next });
   if (isRefusal(all)) return all;
   const hooks = await hooksOf(found, wanted);
   if (isRefusal(hooks)) return hooks;
@@ -94,7 +94,7 @@ async function hooksOf(found: FoundRelease, { action, next }: Wanted): Promise<H
 
 function releaseChange(
   { cluster: { info }, newest, helm }: FoundRelease,
-  { action, base, set, numberTypes, next }: Wanted,
+  { next, title: _, ...wanted }: Wanted,
   { all, hooks }: { readonly all: readonly TouchedObject[]; readonly hooks: Hooks },
 ): ReleaseChange {
   const { name, namespace, revision, uid } = newest;
@@ -113,17 +113,14 @@ function releaseChange(
     cluster,
     namespace,
     name,
-    action,
-    base,
-    set,
+    ...wanted,
     from: { revision, uid },
     fingerprint: next.fingerprint,
-    ...(numberTypes === undefined ? {} : { numberTypes }),
     objects: changed.map(({ change }) => withShown(change)),
     hooks: hooks.map(withShown),
     unchanged: all.filter((one) => !changed.includes(one)).map(({ change }) => change.object),
     places: places.some((place) => place.namespace === namespace) ? places : [...places, own],
-    sameAs: sameAs(action, [...changed, ...ofHooks], environment),
+    sameAs: sameAs(wanted.action, [...changed, ...ofHooks], environment),
   };
 }
 

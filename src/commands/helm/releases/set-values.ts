@@ -1,55 +1,61 @@
-// Parses `--set a.b=1,c=text` and `--set-string` as Helm does, without its lists and escapes.
+// Reads `--set` and `--set-string` into typed values as Helm does, and refuses credentials.
 
-import { type Json, type JsonObject, mapAt } from "../../../core/json/json.ts";
-import type { SetValues } from "../../../core/records/helm.ts";
+import { at, isJsonObject, type Json, type JsonObject } from "../../../core/json/json.ts";
+import type { Assignment } from "../../../core/records/helm.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
-import { isSecretName } from "../../../core/secrets/secret-names.ts";
+import { maskFields } from "../../../core/secrets/secret-fields.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
-import { isInt64, mergedValues } from "../../../kubernetes/helm-values.ts";
+import { assignedValues, formatValuePath, isInt64, isReplacedBy } from "../../../kubernetes/helm-values.ts";
+import { formatValue, type Pair, pairsIn } from "./set-syntax.ts";
 
 export const setExample = "Write it like this: `/ops helm upgrade RELEASE --set image.tag=v2,replicas=3 -n NAMESPACE`";
 const maxLength = 500;
 
-export interface Assignment {
-  readonly path: string;
-  /** As it was typed. */
-  readonly text: string;
-  readonly value: Json;
-  readonly isInteger: boolean;
+/** One KEY=VALUE. */
+export interface Setting {
   readonly flag: "--set" | "--set-string";
+  /** Without needless escapes, so that no spelling gets past a rule. */
+  readonly text: string;
+  readonly path: Pair["path"];
+  /** A list is emptied, and then each of its items is assigned. */
+  readonly assignments: readonly Assignment[];
 }
 
 type Scalar = Pick<Assignment, "value" | "isInteger">;
 
-export const readSet = (text: string) => readAssignments("--set", text);
-export const readSetString = (text: string) => readAssignments("--set-string", text);
+export const readSet = (text: string) => readSettings("--set", text);
+export const readSetString = (text: string) => readSettings("--set-string", text);
 
-function readAssignments(flag: Assignment["flag"], text: string): readonly Assignment[] | Refusal {
+function readSettings(flag: Setting["flag"], text: string): readonly Setting[] | Refusal {
   if (text.length > maxLength)
     return refuse("over-limit", `${flag} has more than ${maxLength} characters.`, setExample);
-  const assignments: Assignment[] = [];
-  for (const [index, pair] of text.split(",").entries()) {
-    const [, path, typed = ""] = /^([\w-]+(?:\.[\w-]+)*)=([^{}\\]*)$/.exec(pair) ?? [];
-    // The text is not repeated: it may be a credential.
-    const part = `Part ${index + 1} of ${flag}`;
-    if (path === undefined)
-      return refuse("bad-argument", `${part} is not KEY=VALUE. Lists and escapes are not supported.`, setExample);
-    if (/^(["']).*\1$|^[^"]*"$|^"[^"]*$/.test(typed))
-      return refuse(
-        "bad-argument",
-        `${part} has quotes, which would become part of the value.`,
-        "Leave them out. To keep a number as text: `/ops helm upgrade RELEASE --set-string image.tag=123 -n NAMESPACE`",
-      );
-    const { value, isInteger } = flag === "--set" ? scalarOf(typed) : { value: typed, isInteger: false };
-    if (redact(typed) !== typed || (path.split(".").some(isSecretName) && value !== null && typeof value !== "boolean"))
-      return refuse(
-        "contains-credential",
-        `The value of ${path} may be a credential, and the card would show it.`,
-        "Set it outside Slack. If it is a real credential, replace it.",
-      );
-    assignments.push({ path, text: pair, value, isInteger, flag });
-  }
-  return assignments;
+  const pairs = pairsIn(text);
+  if ("problem" in pairs) return refuse("bad-argument", `Part ${pairs.part} of ${flag} ${pairs.problem}`, setExample);
+  const quoted = pairs.findIndex(({ value }) => [value].flat().some(isQuoted));
+  if (quoted !== -1)
+    return refuse(
+      "bad-argument",
+      `Part ${quoted + 1} of ${flag} has quotes, which would become part of the value.`,
+      "Leave them out. To keep a number as text: `/ops helm upgrade RELEASE --set-string image.tag=123 -n NAMESPACE`",
+    );
+  const settings = pairs.map((pair) => settingOf(flag, pair));
+  // An overridden value is on the card too.
+  const alone = settings.map((one) => checkNoCredential({}, [one])).find((one) => one !== null);
+  return alone ?? checkNoCredential({}, settings) ?? settings;
+}
+
+const isQuoted = (text: string): boolean => /^(["']).*\1$|^[^"]*"$|^"[^"]*$/.test(text);
+
+function settingOf(flag: Setting["flag"], { path, value }: Pair): Setting {
+  const read = (text: string): Scalar => (flag === "--set" ? scalarOf(text) : { value: text, isInteger: false });
+  const assignments =
+    typeof value === "string"
+      ? [{ path, ...read(value) }]
+      : [
+          { path, value: [], isInteger: false },
+          ...value.map((item, index) => ({ path: [...path, index], ...read(item) })),
+        ];
+  return { flag, path, assignments, text: `${formatValuePath(path)}=${formatValue(value)}` };
 }
 
 /** Source: helm pkg/strvals typedVal. `1.10` and `007` stay text. */
@@ -62,30 +68,60 @@ function scalarOf(text: string): Scalar {
   return { value: Number.isSafeInteger(Number(digits)) ? Number(digits) : digits, isInteger: true };
 }
 
-interface Merged extends SetValues {
-  readonly applied: readonly Assignment[];
-  /** A later assignment replaces these. */
-  readonly overridden: readonly Assignment[];
+/** Refuses what `helm values` would hide. Among the `stored` values, `env[0].value` may stand beside a secret name. */
+export function checkNoCredential(stored: JsonObject, settings: readonly Setting[]): Refusal | null {
+  const assignments = settings.flatMap((one) => one.assignments);
+  const values = assignedValues(stored, assignments);
+  const masked = maskFields(values, () => "\0");
+  const secret = assignments.find(
+    ({ path, value }) =>
+      typeof value !== "object" &&
+      ((at(values, ...path) === value && at(masked, ...path) !== value) || redact(String(value)) !== String(value)),
+  );
+  if (secret === undefined) return null;
+  return refuse(
+    "contains-credential",
+    `The value of ${formatValuePath(secret.path)} may be a credential, and the card would show it.`,
+    "If it is a real one, replace it. Keep it in a Secret, and name that where the chart takes one, as in `/ops helm upgrade RELEASE --set auth.existingSecret=NAME -n NAMESPACE`",
+  );
 }
 
-const isBelow = (one: Assignment, other: Assignment): boolean => one.path.startsWith(`${other.path}.`);
+interface Merged {
+  readonly assignments: readonly Assignment[];
+  readonly applied: readonly Setting[];
+  /** A later one replaces these. */
+  readonly overridden: readonly Setting[];
+}
 
 /** Helm applies each `--set` in order, then each `--set-string`: pass them so. */
-export function mergeAssignments(all: readonly Assignment[]): Merged | Refusal {
-  let applied: readonly Assignment[] = [];
+export function mergeSettings(all: readonly Setting[]): Merged | Refusal {
+  let applied: readonly Setting[] = [];
+  let values: JsonObject = {};
   for (const next of all) {
-    const parent = applied.find((one) => isBelow(next, one));
-    if (parent !== undefined)
-      return refuse("bad-argument", `${parent.path} is set to a value, so ${next.path} can't be set too.`, setExample);
-    applied = [...applied.filter((one) => one.path !== next.path && !isBelow(one, next)), next];
+    const clash = next.path.findIndex((_, index) => !canHold(values, next.path.slice(0, index + 1)));
+    if (clash !== -1) {
+      const [parent, child] = [next.path.slice(0, clash), next.path].map(formatValuePath);
+      return refuse(
+        "bad-argument",
+        `${parent} is set to another kind of value, so ${child} can't be set too.`,
+        setExample,
+      );
+    }
+    values = assignedValues(values, next.assignments);
+    applied = [...applied.filter((one) => !isOverridden(one, next)), next];
   }
-  return {
-    applied,
-    overridden: all.filter((one) => !applied.some(({ path, value }) => path === one.path && value === one.value)),
-    set: applied.map(nested).reduce(mergedValues, {}),
-    integers: applied.filter(({ isInteger }) => isInteger).map(({ path }) => path),
-  };
+  const isKept = (one: Setting): boolean => applied.some(({ text, flag }) => text === one.text && flag === one.flag);
+  return { applied, overridden: all.filter((one) => !isKept(one)), assignments: all.flatMap((one) => one.assignments) };
 }
 
-const nested = ({ path, value }: Assignment): JsonObject =>
-  mapAt(path.split(".").reduceRight<Json>((inner, key) => ({ [key]: inner }), value));
+/** Setting an item of a list keeps the others. */
+const isOverridden = (one: Setting, later: Setting): boolean =>
+  isReplacedBy(one.path, later.path) && !(one.assignments.length > 1 && later.path.length > one.path.length);
+
+/** Helm turns any item of a list into a map, and a null item into a list. It changes the kind of nothing else. */
+function canHold(values: Json, path: Pair["path"]): boolean {
+  const parent = at(values, ...path.slice(0, -1));
+  const isItem = typeof path.at(-2) === "number";
+  if (typeof path.at(-1) === "string") return parent === undefined || isItem || isJsonObject(parent);
+  return parent === undefined || Array.isArray(parent) || (isItem && parent === null);
+}

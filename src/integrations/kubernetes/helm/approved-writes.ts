@@ -9,7 +9,7 @@ import { isPending, type ReleaseChange, releaseSecretName, revisionAfter } from 
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Api } from "../api.ts";
 import { helmReleaseIn } from "../helm-manifest.ts";
-import { fingerprintOf } from "./content.ts";
+import { fingerprintOf, upgradeFingerprintOf } from "./content.ts";
 import { errorReply, type HelmReply, type HelmWrite } from "./proxy.ts";
 import { sentObject } from "./sent-object.ts";
 import { historyOf, requesterAnnotation, secretsPath } from "./stored.ts";
@@ -58,7 +58,8 @@ async function checkRevision(
   secret: JsonObject,
 ): Promise<string | null> {
   const release = helmReleaseIn(textAt(secret, "data", "release"));
-  if (release === null || fingerprintOf(release, key) !== change.fingerprint)
+  const prints = change.action === "upgrade" ? [upgradeFingerprintOf, fingerprintOf] : [fingerprintOf];
+  if (release === null || !prints.some((of) => of(release, key) === change.fingerprint))
     return "the manifests, hooks or values are not the approved ones";
   const history = await historyOf(api, change);
   if (isRefusal(history)) return history.message;

@@ -3,7 +3,7 @@ import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from 
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { parseClusterJson } from "../request.ts";
 
-export type ChartFiles = ReadonlyMap<string, string | Buffer>;
+export type ChartFiles = ReadonlyMap<string, string | Uint8Array>;
 
 const elsewhere = "Upgrade it from the chart's source. To go back to a revision: `/ops helm rollback RELEASE REVISION`";
 const maxFiles = 2_000;
@@ -30,8 +30,7 @@ export function chartFiles(release: JsonObject): ChartFiles | Refusal {
   files.set("Chart.yaml", JSON.stringify(mapAt(chart, "metadata")));
   files.set("values.yaml", JSON.stringify(mapAt(chart, "values")));
   if (textAt(chart, "schema") !== "") files.set("values.schema.json", Buffer.from(textAt(chart, "schema"), "base64"));
-  const schema = parseClusterJson(String(files.get("values.schema.json") ?? "{}"));
-  if (schema === undefined || refersOutside(schema))
+  if (!isSafeSchema(String(files.get("values.schema.json") ?? "{}")))
     return refuse(
       "unsupported-strategy",
       `${its} has a values schema that is unreadable or refers to other files.`,
@@ -46,12 +45,17 @@ function isInside(name: string): boolean {
 }
 
 /** A chart in `charts/` need not be declared. */
-function hasSubcharts(release: JsonObject): boolean {
+export function hasSubcharts(release: JsonObject): boolean {
   return (
     ["metadata", "lock"].some((part) => listAt(release, "chart", part, "dependencies").length > 0) ||
     /^# Source: [^/\n]+\/charts\//m.test(textAt(release, "manifest")) ||
     listAt(release, "hooks").some((hook) => /^[^/]+\/charts\//.test(textAt(hook, "path")))
   );
+}
+
+export function isSafeSchema(text: string): boolean {
+  const schema = parseClusterJson(text.replace(/^\uFEFF/, "") || "{}");
+  return schema !== undefined && !refersOutside(schema);
 }
 
 /** Helm would fetch these from the bot's network or disk. */

@@ -8,10 +8,11 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { ReleaseContent, ReleaseHook, RevisionSummary } from "../../../core/ports/helm.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { maskFields } from "../../../core/secrets/secret-fields.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { tagSecret } from "../../../kubernetes/redact.ts";
 import type { KnownSecrets } from "../../../kubernetes/redact-known.ts";
+import { withoutIdleHooks } from "./same-render.ts";
+import { secretsAmong } from "./value-secrets.ts";
 
 export interface Unpacking {
   readonly manifests: Manifests;
@@ -38,14 +39,15 @@ export function fingerprintOf(release: JsonObject, key: Uint8Array): string {
   return createHmac("sha256", key).update(canonicalJson(meaning)).digest("hex");
 }
 
+export const upgradeFingerprintOf = (release: JsonObject, key: Uint8Array): string =>
+  fingerprintOf(withoutIdleHooks(release), key);
+
 export async function contentOf(release: JsonObject, by: Unpacking): Promise<ReleaseContent | Refusal> {
   const pause = timeSlices();
   const values = mapAt(release, "config");
   const defaults = mapAt(release, "chart", "values");
-  maskFields({ values, defaults }, (value) => {
+  for (const value of secretsAmong(values, defaults))
     by.known.learn({ apiVersion: "v1", kind: "Secret", stringData: { value } });
-    return value;
-  });
   await pause();
   const objects = await objectsIn(textAt(release, "manifest"), by);
   if (isRefusal(objects)) return objects;
@@ -56,7 +58,18 @@ export async function contentOf(release: JsonObject, by: Unpacking): Promise<Rel
     const about = { events: listAt(hook, "events").map(String), phase: textAt(hook, "last_run", "phase") };
     hooks.push(...made.map((object) => ({ object, ...about })));
   }
-  return { ...summaryOf(release), objects, hooks, values, defaults, fingerprint: fingerprintOf(release, by.key) };
+  const fingerprint = fingerprintOf(release, by.key);
+  return {
+    ...summaryOf(release),
+    objects,
+    hooks,
+    values,
+    defaults,
+    fingerprint,
+    upgradeFingerprint: hooks.length === 0 ? fingerprint : upgradeFingerprintOf(release, by.key),
+    version: textAt(release, "chart", "metadata", "version").slice(0, 130),
+    isServerSide: release.apply_method === "ssa",
+  };
 }
 
 async function objectsIn(text: string, { manifests, known, key }: Unpacking): Promise<readonly KubeObject[] | Refusal> {

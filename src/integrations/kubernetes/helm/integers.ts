@@ -1,15 +1,13 @@
 // Passes integers to Helm as `--set` arguments.
 // Helm reads every number in a values file as a float, and prints 1000000 as 1e+06.
 
-import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
-import type { NumberTypes, StoredIntegers } from "../../../core/records/helm.ts";
+import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { Assignment, StoredIntegers, ValuePath } from "../../../core/records/helm.ts";
 import { maskFields } from "../../../core/secrets/secret-fields.ts";
-import { isInt64, mergedValues } from "../../../kubernetes/helm-values.ts";
-
-type Path = readonly (string | number)[];
+import { formatValuePath, isInt64, isReplacedBy } from "../../../kubernetes/helm-values.ts";
 
 interface WholeNumber {
-  readonly path: Path;
+  readonly path: ValuePath;
   readonly value: number;
 }
 
@@ -20,31 +18,39 @@ const maxArguments = 2_000;
 
 export function integerArgs(
   release: JsonObject,
-  set: JsonObject,
-  { integers, stored }: NumberTypes,
+  assignments: readonly Assignment[],
+  stored: StoredIntegers,
 ): readonly string[] {
-  const typed = integers.map((path) => `--set=${path}=${String(at(set, ...path.split(".")))}`);
-  return [...storedArgs(release, set, stored), ...typed];
+  const typed = assignments
+    .filter(({ path, isInteger }, index) => isInteger && isKept(path, assignments.slice(index + 1)))
+    .map(({ path, value }) => `--set=${formatValuePath(path)}=${String(value)}`);
+  return [...storedArgs(release, assignments, stored), ...typed];
 }
+
+const isKept = (path: ValuePath, later: readonly Assignment[]): boolean =>
+  !later.some((one) => isReplacedBy(path, one.path));
 
 /** The likeliest first, and no two that would make the same call. */
 export function typingsToTry(release: JsonObject): readonly StoredIntegers[] {
   const all = (["most", "large", "all", "none"] as const).map((one) => ({
     one,
-    args: storedArgs(release, {}, one).join("\n"),
+    args: storedArgs(release, [], one).join("\n"),
   }));
   return all.filter(({ args }, index) => all.findIndex((other) => other.args === args) === index).map(({ one }) => one);
 }
 
-function storedArgs(release: JsonObject, set: JsonObject, stored: StoredIntegers): readonly string[] {
+function storedArgs(
+  release: JsonObject,
+  assignments: readonly Assignment[],
+  stored: StoredIntegers,
+): readonly string[] {
   if (stored === "none") return [];
   const config = mapAt(release, "config");
-  const kept = mergedValues(config, set);
   // Other processes can read arguments, so a number under a secret name stays on standard input.
   const numbers = wholeNumbersIn(
     maskFields(config, () => ""),
     [],
-  ).filter(({ path, value }) => at(kept, ...path) === value && at(set, ...path) === undefined);
+  ).filter(({ path }) => isKept(path, assignments));
   const printed = printedNumbers(release);
   const isInteger = ({ value }: WholeNumber): boolean =>
     stored === "all" || (Math.abs(value) < exponentFrom ? stored === "most" : !printed.floats.has(Math.abs(value)));
@@ -53,24 +59,17 @@ function storedArgs(release: JsonObject, set: JsonObject, stored: StoredIntegers
     .slice(0, maxArguments)
     .flatMap(({ path, value }) => {
       const digits = digitsOf(release, { path, value }, printed);
-      return isInt64(digits) ? [`--set=${formatPath(path)}=${digits}`] : [];
+      return isInt64(digits) ? [`--set=${formatValuePath(path)}=${digits}`] : [];
     });
 }
 
-function wholeNumbersIn(value: Json, path: Path): readonly WholeNumber[] {
+function wholeNumbersIn(value: Json, path: ValuePath): readonly WholeNumber[] {
   if (typeof value === "number") return Number.isInteger(value) ? [{ path, value }] : [];
   if (!isJsonObject(value)) return listAt(value).flatMap((item, index) => wholeNumbersIn(item, [...path, index]));
   return Object.entries(value).flatMap(([key, item]) =>
     /^\P{C}+$/u.test(key) ? wholeNumbersIn(item, [...path, key]) : [],
   );
 }
-
-/** Source: helm pkg/strvals. */
-const formatPath = (path: Path): string =>
-  path
-    .map((step) => (typeof step === "number" ? `[${step}]` : `.${step.replaceAll(/[^\w-]/gu, "\\$&")}`))
-    .join("")
-    .slice(1);
 
 interface Printed {
   /** Without their signs. */

@@ -1,24 +1,25 @@
 // Implements the Helm port for one cluster and one caller.
 
 import { yieldToEventLoop } from "../../../core/async/event-loop.ts";
-import { type JsonObject, mapAt } from "../../../core/json/json.ts";
+import { isJsonObject, type JsonObject, mapAt } from "../../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
-import type { Helm, HelmRun, RenderedRelease, RevisionHead } from "../../../core/ports/helm.ts";
+import type { ChartRepository } from "../../../core/ports/chart-repositories.ts";
+import type { Helm, HelmRun, RenderedRelease, RevisionHead, WantedUpgrade } from "../../../core/ports/helm.ts";
 import {
+  type Assignment,
   formatReleaseArgs,
   type ReleaseChange,
   type ReleaseName,
   revisionAfter,
-  type SetValues,
 } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
-import { mergedValues } from "../../../kubernetes/helm-values.ts";
+import { assignedValues } from "../../../kubernetes/helm-values.ts";
 import { redactObject, tagFields } from "../../../kubernetes/redact.ts";
 import type { Api } from "../api.ts";
 import { approvedWrites } from "./approved-writes.ts";
-import { chartFiles } from "./chart.ts";
+import { chartsFor, pinnedChart, type Sources, storedChart } from "./chart-source.ts";
 import { contentOf, summaryOf, type Unpacking } from "./content.ts";
 import { integerArgs } from "./integers.ts";
 import { findHelm, type HelmCall, runProgram } from "./program.ts";
@@ -59,8 +60,8 @@ export function openHelm(parts: HelmParts): Helm {
       return known.hide(tagged);
     },
     checkProgram: () => (findHelm(parts.searchPath) === null ? noProgram() : null),
-    render: (head, values) => render(parts, head, values),
-    run: (change, how) => run(parts, change, how),
+    render: (head, wanted) => render(parts, head, wanted),
+    run: (change, how, repositories) => run(parts, change, how, repositories),
   };
 }
 
@@ -72,24 +73,28 @@ function noProgram(): Refusal {
   );
 }
 
-async function render(parts: HelmParts, head: RevisionHead, values: SetValues): Promise<RenderedRelease | Refusal> {
+async function render(parts: HelmParts, head: RevisionHead, wanted: WantedUpgrade): Promise<RenderedRelease | Refusal> {
   const release = await storedRelease(parts.reader, head);
   if (isRefusal(release)) return release;
+  const charts = await chartsFor(release, wanted, parts.manifests);
+  if (isRefusal(charts)) return charts;
   const place = { ...head, cluster: parts.reader.cluster };
   const rendered = await renderUpgrade(
-    { place, release, dryRun: (upgrade) => dryRun(parts, place, upgrade), key: parts.key },
-    values,
+    { place, release, charts, dryRun: (upgrade) => dryRun(parts, place, upgrade), key: parts.key },
+    wanted.assignments,
   );
   if (isRefusal(rendered)) return rendered;
   const content = await contentOf(rendered.release, parts);
-  return isRefusal(content) ? content : { ...content, numberTypes: rendered.numberTypes };
+  if (isRefusal(content)) return content;
+  const { pin, crds } = charts.next;
+  const hasOtherCrds = crds.some((one) => !charts.running.crds.includes(one));
+  return { ...content, pin, hasOtherCrds, storedIntegers: rendered.stored, renewsChecksums: rendered.renewsChecksums };
 }
 
 async function dryRun(parts: HelmParts, place: ReleaseLocation, upgrade: Upgrade): Promise<JsonObject | Refusal> {
   const program = findHelm(parts.searchPath);
   if (program === null) return noProgram();
   const call = upgradeCall(place, upgrade);
-  if (isRefusal(call)) return call;
   const args = [...call.args, "--dry-run=server", "--output=json"];
   const readOnly = { api: parts.reader, write: async () => errorReply("a dry run writes nothing") };
   const { output, error } = await withProxy(readOnly, (server) =>
@@ -110,13 +115,18 @@ function printedRelease(output: string): JsonObject | null {
   return release === undefined ? null : mapAt(release);
 }
 
-async function run(parts: HelmParts, change: ReleaseChange, how: HelmRun): Promise<string | null> {
+async function run(
+  parts: HelmParts,
+  change: ReleaseChange,
+  how: HelmRun,
+  repositories: readonly ChartRepository[],
+): Promise<string | null> {
   const { reader, writer: api, key } = parts;
   const program = findHelm(parts.searchPath);
   if (program === null) return noProgram().message;
   const base = await storedRelease(reader, { ...change, revision: change.base });
   if (isRefusal(base)) return base.message;
-  const call = callOf(change, base);
+  const call = await callOf(change, base, { repositories, manifests: parts.manifests });
   if (isRefusal(call)) return call.message;
   const proxying = { api, requestId: how.requestId, write: approvedWrites({ ...how, api, change, key }) };
   const { error } = await withProxy(proxying, (server) => runProgram(program, server, call));
@@ -126,27 +136,46 @@ async function run(parts: HelmParts, change: ReleaseChange, how: HelmRun): Promi
   return safeError(parts, error, [base, ...others.filter((one): one is JsonObject => !isRefusal(one))]);
 }
 
-function callOf(change: ReleaseChange, base: JsonObject): HelmCall | Refusal {
-  const { action, name, namespace, set, numberTypes = { integers: [], stored: "none" } } = change;
-  if (action === "upgrade") return upgradeCall(change, { base, set, numberTypes });
-  const more = action === "rollback" ? [String(change.base), ...applyFlags(base)] : [];
-  return { args: [action, name, ...more, `--namespace=${namespace}`], withinMs: runWithinMs };
+async function callOf(change: ReleaseChange, base: JsonObject, sources: Sources): Promise<HelmCall | Refusal> {
+  const { action, name, namespace } = change;
+  if (action !== "upgrade") {
+    const more = action === "rollback" ? [String(change.base), ...applyFlags(base)] : [];
+    return { args: [action, name, ...more, `--namespace=${namespace}`], withinMs: runWithinMs };
+  }
+  const chart = change.chart === undefined ? storedChart(base) : await pinnedChart(change.chart, sources);
+  if (isRefusal(chart)) return chart;
+  const { stored = "none", integers = [] } = change.numberTypes ?? {};
+  return upgradeCall(change, {
+    base,
+    chart,
+    stored,
+    assignments: change.assignments ?? leavesOf(change.set, integers),
+  });
 }
 
-function upgradeCall({ name, namespace }: ReleaseName, { base, set, numberTypes }: Upgrade): HelmCall | Refusal {
-  const chart = chartFiles(base);
-  if (isRefusal(chart)) return chart;
+/** Of a request that an earlier version of the bot stored. Its keys have no dots, and its values no lists. */
+function leavesOf(set: JsonObject, integers: readonly string[], above: readonly string[] = []): readonly Assignment[] {
+  return Object.entries(set).flatMap(([key, value]) => {
+    const path = [...above, key];
+    return isJsonObject(value)
+      ? leavesOf(value, integers, path)
+      : [{ path, value, isInteger: integers.includes(path.join(".")) }];
+  });
+}
+
+function upgradeCall({ name, namespace }: ReleaseName, { base, chart, assignments, stored }: Upgrade): HelmCall {
   const args = [
     "upgrade",
     name,
-    "./chart",
+    chart.path,
     `--namespace=${namespace}`,
     "--reset-values",
     "--values=-",
-    ...integerArgs(base, set, numberTypes),
+    ...integerArgs(base, assignments, stored),
     ...applyFlags(base),
   ];
-  return { args, chart, values: mergedValues(mapAt(base, "config"), set), withinMs: runWithinMs };
+  const values = assignedValues(mapAt(base, "config"), assignments);
+  return { args, chart: chart.files, values, withinMs: runWithinMs };
 }
 
 /** Nobody approved the removal of old revisions. Fields that were changed by hand are on the card, so Helm may take them back. */

@@ -15,7 +15,7 @@ export function findHelm(searchPath: string): string | null {
 
 export interface HelmCall {
   readonly args: readonly string[];
-  /** Written to `./chart`. */
+  /** Written to its directory. */
   readonly chart?: ChartFiles;
   /** Given on standard input, so that they are neither in the process list nor on disk. */
   readonly values?: JsonObject;
@@ -33,7 +33,7 @@ export async function runProgram(program: string, server: string, call: HelmCall
   try {
     await writeFile(join(home, "kubeconfig"), kubeconfigFor(server), { mode: 0o600 });
     for (const [name, data] of call.chart ?? []) {
-      const file = join(home, "chart", name);
+      const file = join(home, name);
       await mkdir(dirname(file), { recursive: true });
       await writeFile(file, data);
     }

@@ -1,74 +1,103 @@
-// Renders a Helm upgrade so that only the typed values change, using number types that reproduce the manifest.
+// Renders a Helm upgrade so that only what was typed changes, using number types that reproduce the manifest.
 
 import type { JsonObject } from "../../../core/json/json.ts";
-import { formatReleaseArgs, type NumberTypes, type ReleaseName, type SetValues } from "../../../core/records/helm.ts";
+import {
+  type Assignment,
+  formatReleaseArgs,
+  type ReleaseName,
+  type StoredIntegers,
+} from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { fingerprintOf } from "./content.ts";
+import { type Chart, type Charts, chartVersionOf } from "./chart-source.ts";
+import { upgradeFingerprintOf } from "./content.ts";
 import { typingsToTry } from "./integers.ts";
-import { changedTemplates } from "./same-render.ts";
+import { changedTemplates, hasOtherChecksums, unstableTemplates } from "./same-render.ts";
 
 export type ReleaseLocation = ReleaseName & { readonly cluster: string };
 
 export interface Upgrade {
   /** The stored release. */
   readonly base: JsonObject;
-  readonly set: JsonObject;
-  readonly numberTypes: NumberTypes;
+  readonly chart: Chart;
+  readonly assignments: readonly Assignment[];
+  readonly stored: StoredIntegers;
 }
 
 interface Renderer {
   readonly place: ReleaseLocation;
   readonly release: JsonObject;
+  readonly charts: Charts;
   readonly dryRun: (upgrade: Upgrade) => Promise<JsonObject | Refusal>;
   readonly key: Uint8Array;
 }
 
 interface Rendered {
   readonly release: JsonObject;
-  readonly numberTypes: NumberTypes;
+  readonly stored: StoredIntegers;
+  readonly renewsChecksums: boolean;
 }
 
-export async function renderUpgrade(renderer: Renderer, { set, integers }: SetValues): Promise<Rendered | Refusal> {
-  const { place, release: base, dryRun, key } = renderer;
+export async function renderUpgrade(
+  renderer: Renderer,
+  assignments: readonly Assignment[],
+): Promise<Rendered | Refusal> {
+  const { place, release: base, charts, dryRun, key } = renderer;
   const failures: Refusal[] = [];
   const mismatches: Refusal[] = [];
   for (const stored of typingsToTry(base)) {
-    const unchanged = await dryRun({ base, set: {}, numberTypes: { integers: [], stored } });
-    const mismatch = isRefusal(unchanged) ? unchanged : checkUnchanged(renderer, unchanged);
-    if (mismatch !== null) {
-      mismatches.push(mismatch);
+    const unchanged = await dryRun({ base, chart: charts.running, assignments: [], stored });
+    const same = isRefusal(unchanged) ? unchanged : (checkUnchanged(renderer, unchanged) ?? unchanged);
+    if (isRefusal(same)) {
+      mismatches.push(same);
       continue;
     }
-    const upgrade = { base, set, numberTypes: { integers, stored } };
+    const upgrade = { base, chart: charts.next, assignments, stored };
     // The new values may turn on a template that compares a stored number with one of the other type.
     const release = await dryRun(upgrade);
     if (isRefusal(release)) {
       failures.push(release);
       continue;
     }
-    const again = await dryRun(upgrade);
+    const again = checkLabel(charts.next, release) ?? (await dryRun(upgrade));
     if (isRefusal(again)) return again;
-    const isStable = fingerprintOf(again, key) === fingerprintOf(release, key);
-    return isStable ? { release, numberTypes: upgrade.numberTypes } : unstable(place);
+    return upgradeFingerprintOf(again, key) === upgradeFingerprintOf(release, key)
+      ? { release, stored, renewsChecksums: hasOtherChecksums(base, same) }
+      : unstable(place, unstableTemplates(release, again));
   }
-  return failures[0] ?? mismatches[0] ?? unstable(place);
+  return failures[0] ?? mismatches[0] ?? unstable(place, []);
 }
 
-function checkUnchanged({ place, release }: Renderer, rendered: JsonObject): Refusal | null {
-  const names = changedTemplates(release, rendered);
-  if (names.length === 0) return null;
-  const templates = names.slice(0, 3).join(", ").replaceAll("`", "").slice(0, 300);
+/** Rules and approvers go by the name and the version. */
+function checkLabel({ pin }: Chart, rendered: JsonObject): Refusal | null {
+  const { name, version } = chartVersionOf(rendered);
+  if (pin === undefined || (pin.name === name && pin.version === version)) return null;
   return refuse(
-    "unstable-dry-run",
-    `Helm release ${place.name} renders differently from its stored manifest even with unchanged values, in ${templates}. An upgrade would change more than you typed.`,
-    `Causes are random or time-based fields, lookups, a post-renderer, or number types that Helm does not store. Upgrade it from the chart's source. Its revisions: \`/ops helm history ${formatReleaseArgs(place)}\``,
+    "target-refuses",
+    `What Helm repository ${pin.repository} offers as ${pin.name} ${pin.version} has another name or version in its Chart.yaml.`,
+    "Nothing was done. Tell whoever publishes the chart.",
   );
 }
 
-function unstable({ name, namespace, cluster }: ReleaseLocation): Refusal {
+const formatTemplates = (names: readonly string[]): string =>
+  names.slice(0, 3).join(", ").replaceAll("`", "").slice(0, 300);
+
+function checkUnchanged({ place, release, charts }: Renderer, rendered: JsonObject): Refusal | null {
+  const names = changedTemplates(release, rendered);
+  if (names.length === 0) return null;
+  const { pin } = charts.running;
+  const other = pin === undefined ? "" : `another chart than ${pin.name} ${pin.version} of ${pin.repository}, `;
   return refuse(
     "unstable-dry-run",
-    `The chart of Helm release ${name} in ${namespace} on ${cluster} renders differently each time, so nobody can approve the result.`,
-    "Give its random or time-based fields fixed values, or upgrade it from the chart's source.",
+    `Helm release ${place.name} renders differently from its stored manifest even with unchanged values, in ${formatTemplates(names)}. An upgrade would change more than you typed.`,
+    `Causes are ${other}random or time-based fields, lookups, templates that tell an upgrade from an installation, a post-renderer, or number types that Helm does not store. Upgrade it in a terminal. Its revisions: \`/ops helm history ${formatReleaseArgs(place)}\``,
+  );
+}
+
+function unstable({ name, namespace, cluster }: ReleaseLocation, templates: readonly string[]): Refusal {
+  const where = templates.length === 0 ? "" : `, in ${formatTemplates(templates)}`;
+  return refuse(
+    "unstable-dry-run",
+    `The chart of Helm release ${name} in ${namespace} on ${cluster} renders differently each time${where}, so nobody can approve the result.`,
+    "Give its random or time-based fields fixed values, or upgrade it in a terminal.",
   );
 }

@@ -1,19 +1,49 @@
 // Finds the Helm templates that render differently from the stored release although the values are unchanged.
 import { type JsonObject, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 
+/** A test is approved when it is run, and a release that exists is never installed. */
+const idleEvents: readonly unknown[] = ["test", "pre-install", "post-install"];
+
+export function withoutIdleHooks(release: JsonObject): JsonObject {
+  const isIdle = (events: readonly unknown[]): boolean => events.every((event) => idleEvents.includes(event));
+  return { ...release, hooks: listAt(release, "hooks").filter((hook) => !isIdle(listAt(hook, "events"))) };
+}
+
 /** The templates that render differently. Their contents may hold secrets, so only names are given. */
 export function changedTemplates(stored: JsonObject, rendered: JsonObject): readonly string[] {
-  const [before, after] = [linesByTemplate(stored), linesByTemplate(rendered)];
   const revision = numberAt(stored, 0, "version");
+  return differing(stored, rendered, (old, next) => isSameLine(old, next, revision) || areChecksums(old, next));
+}
+
+export function hasOtherChecksums(stored: JsonObject, rendered: JsonObject): boolean {
+  return differing(stored, rendered, (old, next) => old === next || !areChecksums(old, next)).length > 0;
+}
+
+export const unstableTemplates = (first: JsonObject, second: JsonObject): readonly string[] =>
+  differing(first, second, (one, other) => one === other);
+
+function differing(one: JsonObject, other: JsonObject, isSame: (a: string, b: string) => boolean): readonly string[] {
+  const [before, after] = [linesByTemplate(one), linesByTemplate(other)];
   return [...new Set([...before.keys(), ...after.keys()])].filter((name) => {
     const [old, next] = [before.get(name) ?? [], after.get(name) ?? []];
-    return old.length !== next.length || !old.every((line, index) => isSameLine(line, next[index] ?? "", revision));
+    return old.length !== next.length || !old.every((line, index) => isSame(line, next[index] ?? ""));
   });
 }
 
+/**
+ * An installation draws a random password once for the Secret and once more for its checksum. Upgrades look the password
+ * up, so the first one corrects the checksum. What a checksum covers is compared by itself.
+ */
+function areChecksums(stored: string, rendered: string): boolean {
+  const [old, next] = [stored, rendered].map((line) => checksumLine.exec(line)?.[1]);
+  return old !== undefined && old === next;
+}
+
+const checksumLine = /^( +["']?checksum\/[\w.-]+["']?: +)["']?[0-9a-f]{64}["']?$/;
+
 /** Versions of Helm differ in the blank lines between documents. */
 function linesByTemplate(release: JsonObject): ReadonlyMap<string, readonly string[]> {
-  const hooks = listAt(release, "hooks").map(
+  const hooks = listAt(withoutIdleHooks(release), "hooks").map(
     (hook) => `# Source: ${textAt(hook, "path")}\n${textAt(hook, "manifest")}`,
   );
   const templates = new Map<string, string[]>();

@@ -1,0 +1,63 @@
+// Marks the revisions of a workload that came from a failed revision of its Helm release.
+
+import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
+import type { Helm, RevisionHead } from "../../../core/ports/helm.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { fieldDifferences } from "../../../kubernetes/diff.ts";
+import { helmReleaseOf } from "../../../kubernetes/gitops/claimed-owners.ts";
+import { imagesOf, type Revision } from "../../../kubernetes/history.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import type { HelmPorts } from "./release.ts";
+
+/** As many as Helm keeps by default. */
+const maxRevisions = 10;
+
+interface Declared {
+  readonly head: RevisionHead;
+  readonly template: JsonObject;
+}
+
+/** A person who may not read the release's Secrets can still roll back, without this warning. */
+export async function markFailedInHelm(
+  { clusters, manifests }: HelmPorts,
+  live: Live,
+  revisions: readonly Revision[],
+): Promise<readonly Revision[]> {
+  const release = helmReleaseOf(live.object);
+  const helm = release === null ? undefined : await clusters.get(live.ref.cluster)?.helm(manifests);
+  if (release === null || helm === undefined) return revisions;
+  const history = await helm.history(release);
+  const heads = isRefusal(history) ? [] : history.slice(0, maxRevisions);
+  if (!heads.some(isFailed)) return revisions;
+  const declared = await templatesIn(helm, heads, live);
+  return revisions.map((one) => {
+    const origin = originOf(one, declared);
+    if (origin === undefined || !isFailed(origin)) return one;
+    return { ...one, problem: `came from revision ${origin.revision} of Helm release ${origin.name}, which failed` };
+  });
+}
+
+const isFailed = ({ status }: RevisionHead): boolean => status === "failed";
+
+async function templatesIn(helm: Helm, heads: readonly RevisionHead[], { ref }: Live): Promise<readonly Declared[]> {
+  const declared: Declared[] = [];
+  for (const head of heads) {
+    const content = await helm.content(head);
+    const workload = (isRefusal(content) ? [] : content.objects).find(
+      (one) => textAt(one, "kind") === ref.kind.kind && textAt(one, "metadata", "name") === ref.name,
+    );
+    if (workload !== undefined) declared.push({ head, template: mapAt(workload, "spec", "template") });
+  }
+  return declared;
+}
+
+/** The closest one, because the server adds defaults to all of them. A template that also worked is not to blame. */
+function originOf({ template }: Revision, declared: readonly Declared[]): RevisionHead | undefined {
+  return declared
+    .filter((one) => imagesOf(one.template).join() === imagesOf(template).join())
+    .map((one) => ({
+      head: one.head,
+      distance: fieldDifferences(template, one.template).length,
+    }))
+    .toSorted((a, b) => a.distance - b.distance || Number(isFailed(a.head)) - Number(isFailed(b.head)))[0]?.head;
+}

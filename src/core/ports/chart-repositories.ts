@@ -1,0 +1,42 @@
+// The port to the chart repositories and OCI registries that the configuration lists.
+
+import type { Refusal } from "../refusal.ts";
+import type { Manifests } from "./manifests.ts";
+import type { Systems } from "./systems.ts";
+
+/** Its section of the configuration. */
+export const chartSystem = "helm-repositories";
+
+export interface ChartVersion {
+  readonly name: string;
+  readonly version: string;
+}
+
+export interface ChartArchive {
+  /** `sha256:…` of the bytes. */
+  readonly digest: string;
+  readonly bytes: Uint8Array;
+}
+
+export interface ChartSource {
+  /** Whether the configuration lets this chart come from there. */
+  offers(name: string): boolean;
+  /** Downloads what has that version now. null: it has none, or none that the bot may see. */
+  fetch(chart: ChartVersion, manifests: Manifests): Promise<ChartArchive | null | Refusal>;
+}
+
+export interface ChartRepository extends ChartSource {
+  readonly name: string;
+}
+
+/** Those from which the releases of this cluster may get charts, in the configuration's order. */
+export function chartRepositoriesFor(systems: Pick<Systems, "instances">, cluster: string): readonly ChartRepository[] {
+  return systems
+    .instances(chartSystem)
+    .filter(({ clusters }) => clusters.length === 0 || clusters.includes(cluster))
+    .map(({ name, port }) => ({ ...(port as ChartSource), name }));
+}
+
+/** Names and versions become parts of addresses. */
+export const isChartName = (text: string): boolean => /^[A-Za-z0-9][\w.-]{0,127}$/.test(text);
+export const isChartVersion = (text: string): boolean => /^v?\d[\w.+-]{0,127}$/.test(text);

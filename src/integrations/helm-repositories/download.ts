@@ -1,0 +1,41 @@
+// Downloads files of a repository, following redirects, and checks an archive against its digest.
+
+import { createHash } from "node:crypto";
+import type { ChartArchive, ChartVersion } from "../../core/ports/chart-repositories.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { FileAnswer, FileRequest, JsonApi } from "../https/json.ts";
+
+export const maxArchiveBytes = 20_000_000;
+const maxRedirects = 5;
+
+/** Only the configured host gets the credential: archives often lie in a storage service. */
+export async function download(api: JsonApi, address: URL, ask: FileRequest): Promise<FileAnswer | Refusal> {
+  let url = address;
+  for (let step = 0; step <= maxRedirects; step += 1) {
+    if (!isSafeFrom(api, url)) return api.unreachable("it names an address that does not begin with https");
+    const answer = await api.file(url, url.origin === api.base.origin ? ask : { ...ask, as: "nobody" });
+    if (isRefusal(answer) || answer.location === null) return answer;
+    const next = URL.parse(answer.location, url.href);
+    if (next === null) break;
+    url = next;
+  }
+  return api.unreachable("its redirects lead nowhere");
+}
+
+export const isSafeFrom = (api: JsonApi, { protocol }: URL): boolean =>
+  protocol === "https:" || protocol === api.base.protocol;
+
+/** `listed` is "" where an index has no digest. */
+export function archiveOf(
+  api: JsonApi,
+  { name, version }: ChartVersion,
+  { bytes, listed }: { readonly bytes: Uint8Array; readonly listed: string },
+): ChartArchive | Refusal {
+  const digest = `sha256:${createHash("sha256").update(bytes).digest("hex")}`;
+  if (listed === "" || digest === `sha256:${listed.toLowerCase().replace(/^sha256:/, "")}`) return { digest, bytes };
+  return refuse(
+    "target-refuses",
+    `The archive of chart ${name} ${version} does not have the digest that ${api.system} lists for it.`,
+    "Nothing was done. Tell whoever publishes the chart.",
+  );
+}

@@ -1,0 +1,63 @@
+// Finds one version of a chart in a repository's index. Source: helm pkg/repo/v1/index.go.
+// A public index has tens of megabytes of YAML, so only the lines of that version are parsed.
+
+import { at, isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
+import { readLargeJson } from "../../core/json/read-large-json.ts";
+import type { ChartVersion } from "../../core/ports/chart-repositories.ts";
+import type { Manifests } from "../../core/ports/manifests.ts";
+import { isRefusal } from "../../core/refusal.ts";
+
+interface IndexEntry {
+  readonly url: string;
+  readonly digest: string;
+}
+
+export const isIndex = (text: string): boolean => /(?:^|[{,]\s*)"?(?:apiVersion|entries)"?:/m.test(text);
+
+export async function entryIn(
+  text: string,
+  chart: ChartVersion,
+  manifests: Manifests,
+): Promise<IndexEntry | null | "unreadable"> {
+  const index = await parsed(text, chart, manifests);
+  const entries = at(index, "entries");
+  if (entries !== null && !isJsonObject(entries)) return "unreadable";
+  const entry = listAt(entries, chart.name).find((one) => textAt(one, "version") === chart.version);
+  if (entry === undefined) return null;
+  const url = textAt(entry, "urls", 0);
+  return url === "" ? "unreadable" : { url, digest: textAt(entry, "digest") };
+}
+
+async function parsed(text: string, chart: ChartVersion, manifests: Manifests): Promise<Json | undefined> {
+  if (/^\s*\{/.test(text)) {
+    const read = await readLargeJson(text, { maxValues: 2_000_000, maxDepth: 50 });
+    return read.kind === "json" ? read.value : undefined;
+  }
+  const documents = await manifests.read(excerptOf(text, chart) ?? text, "maps");
+  return isRefusal(documents) ? undefined : documents[0]?.content;
+}
+
+/** An index with only the entries that mention the version. null unless `entries` is in block style. */
+function excerptOf(text: string, { name, version }: ChartVersion): string | null {
+  const start = /^entries:[ \t]*\r?\n(?:[ \t]*(?:#.*)?\r?\n)*?( +)[^\s#]/m.exec(text);
+  if (start === null) return null;
+  const [, indent = ""] = start;
+  const rest = text.slice(start.index);
+  const key = new RegExp(`^${indent}["']?${name.replaceAll(".", "\\.")}["']?:`, "m").exec(rest);
+  if (key === null) return "entries: {}";
+  const below = rest.slice(key.index + key[0].length);
+  const end = below.search(new RegExp(`\\n {0,${indent.length}}(?!- )[^\\s#]`));
+  const block = end === -1 ? below : below.slice(0, end);
+  const [, dash] = /^\s*?\n( *- +)/.exec(block) ?? [];
+  if (dash === undefined) return `entries:\n${key[0]}${block}`;
+  const items = block.split(`\n${dash}`).slice(1);
+  const wanted = items.filter((item) => item.includes(version)).map((item) => neededKeys(item, dash.length));
+  return `entries:\n${key[0]}${wanted.map((item) => `\n${dash}${item}`).join("")}`;
+}
+
+/** Descriptions and annotations are most of an entry, and may hold anything. */
+function neededKeys(item: string, depth: number): string {
+  const indent = " ".repeat(depth);
+  const keys = item.split(new RegExp(`\\n${indent}(?=[\\w"'])`));
+  return keys.filter((one) => /^["']?(?:version|digest|urls)["']?:/.test(one)).join(`\n${indent}`);
+}

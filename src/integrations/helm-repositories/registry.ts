@@ -1,0 +1,83 @@
+// Gets a chart from an OCI registry. Sources: the OCI distribution specification, and helm pkg/registry.
+
+import { listAt, textAt } from "../../core/json/json.ts";
+import { tryJson } from "../../core/json/read-json.ts";
+import type { ChartArchive, ChartVersion } from "../../core/ports/chart-repositories.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { FileAnswer, FileRequest, JsonApi } from "../https/json.ts";
+import { archiveOf, download, isSafeFrom, maxArchiveBytes } from "./download.ts";
+
+const chartLayers = ["application/vnd.cncf.helm.chart.content.v1.tar+gzip", "application/tar+gzip"];
+const small = { maxBytes: 1_000_000, timeoutMs: 8_000 };
+
+export async function examine(api: JsonApi): Promise<Refusal | null> {
+  const got = await signedIn(api, new URL("/v2/", api.base), { ask: small, scope: null });
+  if (isRefusal(got)) return got;
+  // Some registries give no token without a chart to pull.
+  return got.isHidden ? null : got.answer.refusal;
+}
+
+export async function fetchChart(api: JsonApi, chart: ChartVersion): Promise<ChartArchive | null | Refusal> {
+  const path = [...api.base.pathname.split("/").filter((part) => part !== ""), chart.name].join("/");
+  const urlOf = (rest: string): URL => new URL(`/v2/${path}/${rest}`, api.base);
+  // A tag can't hold a plus sign.
+  const got = await signedIn(api, urlOf(`manifests/${chart.version.replaceAll("+", "_")}`), {
+    ask: { ...small, headers: { accept: "application/vnd.oci.image.manifest.v1+json" } },
+    scope: `repository:${path}:pull`,
+  });
+  if (isRefusal(got)) return got;
+  const { answer, as, isHidden } = got;
+  if (answer.status === 404 || isHidden) return null;
+  if (answer.refusal !== null) return answer.refusal;
+  const [layer, ...others] = listAt(tryJson(answer.bytes.toString()), "layers").filter((one) =>
+    chartLayers.includes(textAt(one, "mediaType")),
+  );
+  const listed = textAt(layer, "digest");
+  if (others.length > 0 || !/^sha256:[0-9a-f]{64}$/.test(listed))
+    return api.says(`${chart.name}:${chart.version} is not a Helm chart`);
+  const blob = await download(api, urlOf(`blobs/${listed}`), { maxBytes: maxArchiveBytes, as });
+  if (isRefusal(blob)) return blob;
+  return blob.refusal ?? archiveOf(api, chart, { bytes: blob.bytes, listed });
+}
+
+interface SignedIn {
+  readonly answer: FileAnswer;
+  /** For further calls about the same chart. */
+  readonly as: NonNullable<FileRequest["as"]>;
+  /** The registry knows who asks, and denies it. Many say so of a name that does not exist. */
+  readonly isHidden: boolean;
+}
+
+/** The first call has no credential, so that the registry says which kind it wants. */
+async function signedIn(
+  api: JsonApi,
+  url: URL,
+  { ask, scope }: { readonly ask: FileRequest; readonly scope: string | null },
+): Promise<SignedIn | Refusal> {
+  const call = async (as: SignedIn["as"]): Promise<SignedIn | Refusal> => {
+    const answer = await download(api, url, { ...ask, as });
+    if (isRefusal(answer)) return answer;
+    return { answer, as, isHidden: typeof as === "object" && [401, 403].includes(answer.status) };
+  };
+  const first = await call({ token: null });
+  if (isRefusal(first) || first.answer.refusal === null) return first;
+  const realm = realmOf(first.answer.challenge, scope);
+  if (realm === null) return call("bot");
+  if (!isSafeFrom(api, realm)) return api.unreachable("its token service does not use https");
+  const issued = await api.file(realm, small);
+  if (isRefusal(issued)) return issued;
+  if (issued.status === 403) return first;
+  const body = tryJson(issued.bytes.toString());
+  const token = textAt(body, "token") || textAt(body, "access_token");
+  // A configured token may be one for the registry itself.
+  return issued.refusal === null && /^[!-~]+$/.test(token) ? call({ token }) : call("bot");
+}
+
+/** The address that issues tokens, from a `WWW-Authenticate` header. */
+function realmOf(challenge: string, scope: string | null): URL | null {
+  const param = (name: string): string => new RegExp(`\\b${name}="([^"]*)"`, "i").exec(challenge)?.[1] ?? "";
+  const realm = /^Bearer /i.test(challenge) ? URL.parse(param("realm")) : null;
+  if (param("service") !== "") realm?.searchParams.set("service", param("service"));
+  if (scope !== null) realm?.searchParams.set("scope", scope);
+  return realm;
+}

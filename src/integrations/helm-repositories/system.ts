@@ -1,0 +1,47 @@
+// Defines a chart repository or an OCI registry as an outside system, from which `helm upgrade` gets charts.
+
+import * as s from "../../core/config/settings.ts";
+import { type ChartSource, chartSystem } from "../../core/ports/chart-repositories.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import type { JsonApi } from "../https/json.ts";
+import { defineSystem } from "../system/define.ts";
+import { serversOf } from "../system/section.ts";
+
+const settings = s.object("Its own settings.", [], {
+  url: s.kind<string>({ type: "string", pattern: "^(https?|oci)://[^ @?#]{1,300}$" })(
+    "The folder of its `index.yaml`, or `oci://` and the path above its charts. `http` is for private networks only, with `allowPrivateNetwork`.",
+    { examples: ["oci://registry.example.com/charts"] },
+  ),
+  charts: s.names("The only charts that come from it. By default any chart does.", { examples: ["redis"] }),
+});
+
+export type Settings = s.ValueOf<typeof settings>;
+
+interface Repository extends ChartSource {
+  examine(): Promise<Refusal | null>;
+}
+
+export const sectioned = { name: chartSystem, title: "Helm repository", settings };
+
+export const system = defineSystem<Repository, Settings>({
+  ...sectioned,
+  configured: (config) =>
+    serversOf(sectioned, config).map((one) => ({
+      ...one,
+      url: one.url.replace(/^oci:/, "https:"),
+      settings: one.settings as Settings,
+    })),
+  headers: {},
+  open,
+  examine: (repository) => repository.examine(),
+  fakeSystem: async () => (await import("./fake.ts")).fakeRepository,
+});
+
+function open(api: JsonApi, { url = "", charts }: Settings): Repository {
+  const protocol = () => (url.startsWith("oci:") ? import("./registry.ts") : import("./repository.ts"));
+  return {
+    offers: (name) => charts?.includes(name) ?? true,
+    fetch: async (chart, manifests) => (await protocol()).fetchChart(api, chart, manifests),
+    examine: async () => (await protocol()).examine(api),
+  };
+}

@@ -1,0 +1,88 @@
+// Lists the files of a chart's archive and of the archives inside it, so that they can be checked before Helm loads them.
+// Helm gets the archive itself, so what Go's archive/tar might read differently is refused.
+
+import { promisify } from "node:util";
+import { gunzip } from "node:zlib";
+
+export interface ArchivedFile {
+  readonly name: string;
+  readonly data: Buffer;
+}
+
+export const maxUnpackedBytes = 50_000_000;
+const maxFiles = 10_000;
+const maxDepth = 10;
+const block = 512;
+
+/** null if it is damaged, unusual or beyond the limits, which hold for all its archives together. */
+export async function filesIn(archive: Uint8Array): Promise<readonly ArchivedFile[] | null> {
+  const all: ArchivedFile[] = [];
+  const waiting = [{ name: "", data: archive, depth: 0 }];
+  let room = maxUnpackedBytes;
+  for (const { name, data, depth } of waiting) {
+    const tar = await promisify(gunzip)(data, { maxOutputLength: room }).catch(() => null);
+    const files = tar === null || depth > maxDepth ? null : filesInTar(tar);
+    if (tar === null || files === null || all.length + files.length > maxFiles) return null;
+    room -= tar.length;
+    for (const file of files) {
+      const inside = { name: `${name}${file.name}`, data: file.data };
+      all.push(inside);
+      if (/\/charts\/[^/]+\.tgz$/.test(file.name))
+        waiting.push({ ...inside, name: `${inside.name}/`, depth: depth + 1 });
+    }
+  }
+  return all;
+}
+
+function filesInTar(tar: Buffer): readonly ArchivedFile[] | null {
+  const files: ArchivedFile[] = [];
+  let longName: string | null = null;
+  for (let offset = 0; offset + block <= tar.length && files.length <= maxFiles; ) {
+    const header = tar.subarray(offset, offset + block);
+    if (header.every((byte) => byte === 0)) break;
+    const digits = textOf(header.subarray(124, 136)).trim();
+    const size = Number.parseInt(digits, 8);
+    const data = tar.subarray(offset + block, offset + block + size);
+    if (!/^[0-7]+$/.test(digits) || data.length < size) return null;
+    offset += block + Math.ceil(size / block) * block;
+    const type = textOf(header.subarray(156, 157));
+    if (type === "x" || type === "L") {
+      const given = type === "L" ? textOf(data) : paxPath(data);
+      if (given === null || longName !== null) return null;
+      longName = given;
+      continue;
+    }
+    const name = longName || nameIn(header);
+    longName = null;
+    if (type === "g" || (size === 0 && (type === "5" || name.endsWith("/")))) continue;
+    if (!["", "0"].includes(type) || !isPlain(name)) return null;
+    files.push({ name, data });
+  }
+  return files;
+}
+
+const textOf = (field: Buffer): string => field.toString().split("\0", 1)[0] ?? "";
+
+function nameIn(header: Buffer): string {
+  const [name, prefix] = [textOf(header.subarray(0, 100)), textOf(header.subarray(345, 500))];
+  return prefix === "" ? name : `${prefix}/${name}`;
+}
+
+/** "" without a path. null for records that change where a file's data lies. */
+function paxPath(data: Buffer): string | null {
+  let path = "";
+  for (let offset = 0; offset < data.length; ) {
+    const length = Number.parseInt(data.toString("latin1", offset, offset + 20), 10);
+    const [, key, value = ""] = /^\d+ ([^=]+)=(.*)\n$/s.exec(data.toString("utf8", offset, offset + length)) ?? [];
+    if (key === undefined || key === "size" || key.startsWith("GNU.sparse")) return null;
+    if (key === "path") path = value;
+    offset += length;
+  }
+  return path;
+}
+
+/** Helm drops the first folder, whatever its name, and simplifies the rest. */
+function isPlain(name: string): boolean {
+  const [, ...parts] = name.split("/");
+  return !name.includes("\\") && parts.length > 0 && parts.every((part) => !["", ".", ".."].includes(part));
+}

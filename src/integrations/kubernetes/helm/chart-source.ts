@@ -1,0 +1,161 @@
+// Chooses the charts of an upgrade: from the one configured repository that has the running version, else the stored one.
+
+import { createHash } from "node:crypto";
+import { type JsonObject, textAt } from "../../../core/json/json.ts";
+import {
+  type ChartRepository,
+  type ChartVersion,
+  chartSystem,
+  isChartName,
+  isChartVersion,
+} from "../../../core/ports/chart-repositories.ts";
+import type { WantedUpgrade } from "../../../core/ports/helm.ts";
+import type { Manifests } from "../../../core/ports/manifests.ts";
+import type { PinnedChart } from "../../../core/records/helm.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { type ArchivedFile, filesIn, maxUnpackedBytes } from "./archive.ts";
+import { type ChartFiles, chartFiles, hasSubcharts, isSafeSchema } from "./chart.ts";
+
+export interface Chart {
+  /** Helm's argument, which names a folder or a file among `files`. */
+  readonly path: string;
+  readonly files: ChartFiles;
+  /** Absent for the stored chart. */
+  readonly pin?: PinnedChart;
+  /** Hashes of the files in the `crds` folders of the chart and its subcharts. */
+  readonly crds: readonly string[];
+}
+
+export interface Charts {
+  readonly running: Chart;
+  readonly next: Chart;
+}
+
+export interface Sources {
+  readonly repositories: readonly ChartRepository[];
+  readonly manifests: Manifests;
+}
+
+export const chartVersionOf = (release: JsonObject): ChartVersion => ({
+  name: textAt(release, "chart", "metadata", "name"),
+  version: textAt(release, "chart", "metadata", "version"),
+});
+
+export async function chartsFor(
+  release: JsonObject,
+  { repositories, version, approved }: WantedUpgrade,
+  manifests: Manifests,
+): Promise<Charts | Refusal> {
+  const stored = chartVersionOf(release);
+  const wanted = { ...stored, version: version ?? stored.version };
+  const isSame = wanted.version === stored.version;
+  const isAddressable = isChartName(stored.name) && isChartVersion(stored.version);
+  const asked = isAddressable ? repositories.filter((one) => one.offers(stored.name)) : [];
+  const running = await originOf(stored, { repositories: asked, manifests });
+  if (isRefusal(running)) return running;
+  const origin = asked.find(({ name }) => name === running?.pin?.repository);
+  const next = isSame || origin === undefined ? running : await fetched(origin, wanted, manifests);
+  if (isRefusal(next)) return next;
+  const replaced = approved?.version === wanted.version ? checkPinned(approved, next) : null;
+  if (replaced !== null) return replaced;
+  if (running !== null) return next === null ? noSuchVersion(wanted, origin?.name) : { running, next };
+  if (!isSame || hasSubcharts(release)) return noRepository(release, asked, isSame);
+  const chart = storedChart(release);
+  return isRefusal(chart) ? chart : { running: chart, next: chart };
+}
+
+export function storedChart(release: JsonObject): Chart | Refusal {
+  const files = chartFiles(release);
+  if (isRefusal(files)) return files;
+  return { path: "./chart", files: new Map([...files].map(([name, data]) => [`chart/${name}`, data])), crds: [] };
+}
+
+/** The approved archive, or a refusal. */
+export async function pinnedChart(pin: PinnedChart, { repositories, manifests }: Sources): Promise<Chart | Refusal> {
+  const origin = repositories.find((one) => one.name === pin.repository && one.offers(pin.name));
+  const chart = origin === undefined ? null : await fetched(origin, pin, manifests);
+  if (isRefusal(chart)) return chart;
+  return chart === null ? gone(pin) : (checkPinned(pin, chart) ?? chart);
+}
+
+/** A release does not say where its chart came from. A repository that can't be asked may be the right one. */
+async function originOf(chart: ChartVersion, { repositories, manifests }: Sources): Promise<Chart | null | Refusal> {
+  const found: Chart[] = [];
+  for (const repository of repositories) {
+    const one = await fetched(repository, chart, manifests);
+    if (isRefusal(one)) return one;
+    if (one !== null) found.push(one);
+  }
+  if (new Set(found.map(({ pin }) => pin?.digest)).size <= 1) return found[0] ?? null;
+  return refuse(
+    "ambiguous-target",
+    `The Helm repositories ${found.map(({ pin }) => pin?.repository).join(" and ")} have different archives of chart ${chart.name} ${chart.version}.`,
+    `The bot's admin must say which one counts, with the keys charts or clusters under ${chartSystem}.`,
+  );
+}
+
+async function fetched(
+  repository: ChartRepository,
+  { name, version }: ChartVersion,
+  manifests: Manifests,
+): Promise<Chart | null | Refusal> {
+  const archive = await repository.fetch({ name, version }, manifests);
+  if (archive === null || isRefusal(archive)) return archive;
+  const unfit = (why: string): Refusal =>
+    refuse(
+      "unsupported-strategy",
+      `Chart ${name} ${version} in Helm repository ${repository.name} ${why}.`,
+      "Upgrade the release in a terminal, or tell whoever publishes the chart.",
+    );
+  const files = await filesIn(archive.bytes);
+  if (files === null)
+    return unfit(`is no archive of plain files, or unpacks to more than ${maxUnpackedBytes / 1e6} MB`);
+  if (!files.every((file) => !file.name.endsWith("/values.schema.json") || isSafeSchema(file.data.toString())))
+    return unfit("has a values schema that is unreadable or refers to other files");
+  return {
+    path: "./chart.tgz",
+    files: new Map([["chart.tgz", archive.bytes]]),
+    pin: { repository: repository.name, name, version, digest: archive.digest },
+    crds: files.filter(isCrd).map(({ data }) => createHash("sha256").update(data).digest("hex")),
+  };
+}
+
+const isCrd = ({ name }: ArchivedFile): boolean =>
+  /^[^/]+\/(?:charts\/(?:[^/]+\.tgz\/)?[^/]+\/)*crds\/.+\.(?:ya?ml|json)$/.test(name);
+
+function checkPinned(pin: PinnedChart, now: Chart | null): Refusal | null {
+  if (now?.pin === undefined) return gone(pin);
+  if (now.pin.digest === pin.digest) return null;
+  return refuse(
+    "plan-drifted",
+    `Chart ${pin.name} ${pin.version} was published again after this request: its digest is ${now.pin.digest}, not ${pin.digest}.`,
+    "Find out why. To use the new archive, send the command again.",
+  );
+}
+
+const gone = ({ name, version, repository }: PinnedChart): Refusal =>
+  refuse(
+    "plan-drifted",
+    `The bot no longer gets chart ${name} ${version} from Helm repository ${repository}.`,
+    "Send the command again.",
+  );
+
+const noSuchVersion = ({ name, version }: ChartVersion, repository = ""): Refusal =>
+  refuse(
+    "no-such-revision",
+    `Helm repository ${repository} has no version ${version} of chart ${name}.`,
+    "Type the chart's version exactly as the repository has it. It is not the app's version.",
+  );
+
+function noRepository(release: JsonObject, asked: readonly ChartRepository[], isSame: boolean): Refusal {
+  const { name, version } = chartVersionOf(release);
+  const need = isSame
+    ? `The chart of Helm release ${textAt(release, "name")} has subcharts, which Helm does not store.`
+    : "A new version must come from the repository that has the running one.";
+  const where = asked.length === 0 ? "" : ` The bot asked ${asked.map((one) => one.name).join(", ")}.`;
+  return refuse(
+    "no-such-system",
+    `${need} No configured repository offers ${`${name} ${version}`.replaceAll("`", "").slice(0, 200)}.${where}`,
+    `The bot's admin must add the chart's repository or registry to ${chartSystem} in the configuration: see docs/use/delivery/helm.md.`,
+  );
+}
