@@ -105,7 +105,7 @@
 {{- $form := `^([a-z][a-z0-9+]*)://(?:[^/?#\s]*@)?([^/?#\s]+)\S*$` }}
 {{- if regexMatch $form $text }}
   {{- $scheme := regexReplaceAll $form $text "${1}" }}
-  {{- $usualPorts := dict "http" "80" "https" "443" "nats" "4222" "tls" "4222" "postgres" "5432" "postgresql" "5432" "redis" "6379" "rediss" "6379" }}
+  {{- $usualPorts := dict "http" "80" "https" "443" "oci" "443" "nats" "4222" "tls" "4222" "postgres" "5432" "postgresql" "5432" "redis" "6379" "rediss" "6379" }}
   {{- $usualPort := get $usualPorts (trimSuffix "+cluster" $scheme) }}
   {{- if hasSuffix "+sentinel" $scheme }}
     {{- $usualPort = "26379" }}
