@@ -1,6 +1,7 @@
 // Merges and assigns the values of a Helm release, and writes their paths as `--set` takes them.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../core/json/json.ts";
 import type { Assignment, ValuePath } from "../core/records/helm.ts";
+import { isPlainName } from "../core/secrets/secret-names.ts";
 
 /** Maps are merged, and everything else is replaced. */
 export function mergedValues(base: JsonObject, over: JsonObject): JsonObject {
@@ -37,6 +38,12 @@ export const formatValuePath = (path: ValuePath): string =>
     .map((step) => (typeof step === "number" ? `[${step}]` : `.${step.replaceAll(/[.,=[\\]/g, "\\$&")}`))
     .join("")
     .slice(1);
+
+/** Whether it names a Secret, as under `extraEnvVarsSecret`. Outside of charts, a key that ends so holds the secret itself. */
+export const namesSecret = (key: string, value: Json): boolean =>
+  /(?:env(?:vars|from)?|certificates|certs|configuration|config|scripts)secret$/i.test(key) &&
+  typeof value === "string" &&
+  isPlainName(value);
 
 /** Helm's `--set` takes larger digits as text. */
 export const isInt64 = (digits: string): boolean => BigInt.asIntN(64, BigInt(digits)) === BigInt(digits);

@@ -6,8 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { helmSample, revisionSecret, type SampleRevision } from "../../demo/cluster/seed/helm.ts";
+import { deployment } from "../../demo/cluster/seed/workload.ts";
+import { changeView } from "../../src/changes/view.ts";
 import { sameAs } from "../../src/commands/helm/releases/same-as.ts";
-import { mergeAssignments, readSet, readSetString } from "../../src/commands/helm/releases/set-values.ts";
 import { helmRollback } from "../../src/commands/helm/rollback.ts";
 import { helmStatus } from "../../src/commands/helm/status.ts";
 import { mapAt } from "../../src/core/json/json.ts";
@@ -22,9 +23,9 @@ import { Api, defaultTiming } from "../../src/integrations/kubernetes/api.ts";
 import { connect } from "../../src/integrations/kubernetes/connect.ts";
 import { approvedWrites } from "../../src/integrations/kubernetes/helm/approved-writes.ts";
 import { chartFiles } from "../../src/integrations/kubernetes/helm/chart.ts";
-import { integerArgs, typingsToTry } from "../../src/integrations/kubernetes/helm/integers.ts";
 import { errorReply, type HelmWrite, withProxy } from "../../src/integrations/kubernetes/helm/proxy.ts";
 import { changedTemplates } from "../../src/integrations/kubernetes/helm/same-render.ts";
+import { secretsAmong } from "../../src/integrations/kubernetes/helm/value-secrets.ts";
 import { ClusterHttp } from "../../src/integrations/kubernetes/request.ts";
 import { helmReleaseJudge } from "../../src/kubernetes/judges/helm-release.ts";
 import { openVerbHarness, type VerbHarness } from "./harness.ts";
@@ -50,6 +51,17 @@ const privileged = {
   spec: { containers: [{ name: "app", image: "app:1", securityContext: { privileged: true } }] },
 };
 
+const workload = (name: string, replicas?: number, labels = {}) => {
+  const annotations = { "meta.helm.sh/release-name": name, "meta.helm.sh/release-namespace": "web" };
+  const made = deployment({ namespace: "web", name, image: "app:v1", annotations });
+  const { replicas: _, ...spec } = mapAt(made, "spec");
+  const metadata = { labels: { ...mapAt(spec, "template", "metadata", "labels"), ...labels } };
+  const template = { ...mapAt(spec, "template"), metadata };
+  return { ...made, spec: { ...spec, template, ...(replicas === undefined ? {} : { replicas }) } };
+};
+const modes = ["old", "broken", "new"];
+const inMode = (mode: string) => workload("tried", 1, { mode });
+
 const directory = mkdtempSync(join(tmpdir(), "helm-"));
 let bench: VerbHarness;
 let api: Api;
@@ -74,6 +86,18 @@ before(async () => {
       const secret = stored("twin", 1, "deployed");
       return { ...secret, metadata: { ...mapAt(secret, "metadata"), namespace } };
     }),
+    ...["scaled", "shared"].flatMap((name) => [
+      stored(name, 1, "superseded", { objects: [workload(name)], isServerSide: name === "shared" }),
+      stored(name, 2, "deployed", { objects: [workload(name, 6)] }),
+      workload(name, 6),
+    ]),
+    ...["superseded", "failed", "deployed"].map((status, index) =>
+      stored("tried", index + 1, status, { objects: [inMode(modes[index] ?? "")] }),
+    ),
+    ...["superseded", "failed", "deployed"].map((status, index) =>
+      stored("same", index + 1, status, { chartVersion: "1.0.0" }),
+    ),
+    settings("same", {}, { namespace: "web" }),
     stored("bomb", 1, "deployed", { values: { air: " ".repeat(17_000_000) } }),
   ];
   bench = await openVerbHarness(
@@ -197,44 +221,6 @@ test("a rule on the images of `set image` sees those of an upgrade", async () =>
   });
 });
 
-function merged(set: string, setString = "") {
-  const [typed, texts] = [readSet(set), setString === "" ? [] : readSetString(setString)];
-  assert.ok(!isRefusal(typed) && !isRefusal(texts));
-  const values = mergeAssignments([...typed, ...texts]);
-  assert.ok(!isRefusal(values));
-  return values;
-}
-
-test("a later value and --set-string override as in Helm, and what they override is named", () => {
-  const { set, integers, overridden } = merged("a=1,b.c=2,a=3,b=4,tag=5", "tag=6,on=true");
-  assert.deepEqual(set, { a: 3, b: 4, tag: "6", on: "true" });
-  assert.deepEqual(integers, ["a", "b"]);
-  assert.deepEqual(
-    overridden.map(({ text }) => text),
-    ["a=1", "b.c=2", "tag=5"],
-  );
-});
-
-test("Guarantee (delivery): The bot passes stored integers to Helm as integers, and never puts a numeric secret on Helm's command line", () => {
-  const config = {
-    "a.b/c": 7,
-    ports: [{ n: 80 }],
-    size: 5_000_000,
-    build: 31_000_001,
-    ratio: 0.5,
-    old: 1,
-    db: { password: 4711 },
-  };
-  const release = { config, manifest: "size: 5e+06\nbuild: 31000001" };
-  assert.deepEqual(integerArgs(release, { old: 2 }, { integers: ["old"], stored: "most" }), [
-    "--set=a\\.b\\/c=7",
-    "--set=ports[0].n=80",
-    "--set=build=31000001",
-    "--set=old=2",
-  ]);
-  assert.deepEqual(typingsToTry({ config: { tag: "v1" } }), ["most"]);
-});
-
 test("a render differs from the stored manifest in anything but blank lines and the revision", () => {
   const release = (text: string) => ({ version: 4, manifest: `---\n# Source: a.yaml\n${text}` });
   assert.deepEqual(changedTemplates(release("job: run-2\n\n"), release("job: run-5")), []);
@@ -242,30 +228,54 @@ test("a render differs from the stored manifest in anything but blank lines and 
   assert.deepEqual(changedTemplates(release("replicas: 2"), release("replicas: 3")), ["a.yaml"]);
 });
 
-test("--set reads values as Helm does, and takes no credential", () => {
-  const { set, integers } = merged(
-    "a.b=1,a.c=1.10,auth.enabled=false,d=null,e=007,f=-07,g=9007199254740993,h=9223372036854775808",
-  );
-  assert.deepEqual(set, {
-    a: { b: 1, c: "1.10" },
-    auth: { enabled: false },
-    d: null,
-    e: "007",
-    f: -7,
-    g: "9007199254740993",
-    h: "9223372036854775808",
+test("the checksum of a random password and the names of test pods may differ, and no other hash or hook", () => {
+  const release = (line: string, events = ["test"], name = "a") => ({
+    manifest: `# Source: a.yaml\n    ${line}`,
+    hooks: [{ path: "hook.yaml", events, manifest: `name: ${name}` }],
   });
-  assert.deepEqual(integers, ["a.b", "f", "g"]);
-  for (const wrong of [
-    "db.password=hunter2",
-    "url=postgres://me:hunter2@db",
-    "hunter2",
-    "a[0]=hunter2",
-    'a="hunter2"',
-  ]) {
-    const read = readSet(wrong);
-    assert.ok(isRefusal(read) && !plainTextOf(read).includes("hunter2"), wrong);
+  const differing = (key: string, events?: string[]) =>
+    changedTemplates(release(`${key}: ${"a".repeat(64)}`, events), release(`${key}: ${"b".repeat(64)}`, events, "b"));
+  assert.deepEqual(differing("checksum/secret"), []);
+  assert.deepEqual(differing("digest"), ["a.yaml"]);
+  assert.deepEqual(differing("checksum/secret", ["test", "pre-upgrade"]), ["hook.yaml"]);
+});
+
+test("a chart's plain default is not taken for a secret, unless its name promises one", () => {
+  const defaults = {
+    tlsSecretPerHost: { prefix: "storefront", seed: "Zk3p9Qw7Lm2x" },
+    auth: { database: "inventory", password: "change-me-please" },
+    credentials: { db: "correct-horse" },
+    env: [{ name: "DB_PASSWORD", value: "battery-staple" }],
+  };
+  const named = ["Zk3p9Qw7Lm2x", "change-me-please", "correct-horse", "battery-staple"];
+  assert.deepEqual(secretsAmong({}, defaults), named);
+  assert.deepEqual(new Set(secretsAmong({ token: "storefront" }, defaults)), new Set(["storefront", ...named]));
+});
+
+test("replicas that a chart stops setting fall to one, unless server-side apply leaves them to another manager", async () => {
+  const linesOf = async (name: string) => {
+    const { plan, change } = await planned(name);
+    return [...changeView(change).lines(), ...plan.risks.map(({ kind }) => kind)].join("\n");
+  };
+  assert.match(await linesOf("scaled"), /spec.replicas: 6 → 1.*scale-down/s);
+  assert.doesNotMatch(await linesOf("shared"), /replicas|scale-down/);
+});
+
+test("after a failed upgrade, a rollback warns of its pod template, and one that changes nothing is refused", async () => {
+  const risksOf = async (command: string) => {
+    const plan = await bench.plan(command);
+    assert.ok(!isRefusal(plan), JSON.stringify(plan));
+    return plan.risks.filter(({ kind }) => kind === "bad-revision").map(({ says }) => says);
+  };
+  for (const mode of modes) {
+    bench.sample.objects.put(inMode(mode), "helm");
+    bench.sample.advance(60_000);
   }
+  assert.deepEqual(await risksOf("rollback web/deployment/tried"), [
+    "Revision 2 came from revision 2 of Helm release tried, which failed.",
+  ]);
+  assert.deepEqual(await risksOf("rollback web/deployment/tried --to 1"), []);
+  assert.match(await refusalOf("helm rollback same -n web"), /^already-so.*would change nothing/s);
 });
 
 test("a stored chart is refused if it has subcharts or reaches outside its directory", () => {

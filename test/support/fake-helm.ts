@@ -49,10 +49,30 @@ const stored = await send("GET", `${secrets}?labelSelector=${encodeURIComponent(
 const history = new Map(listAt(stored, "items").map((one) => [numberAt(releaseOf(one), 0, "version"), releaseOf(one)]));
 const last = Math.max(...history.keys());
 const next = { ...history.get(Number(base)), version: last + 1, info: { description: `Rollback to ${base}` } };
-await send("POST", secrets, secretOf(next, "pending-rollback"));
-for (const document of parseAllDocuments(textAt(next, "manifest"))) {
-  const object = mapAt(document.toJSON() as Json);
-  await send("PATCH", pathOf(object), object);
+const objectsOf = (release: JsonObject | undefined): readonly JsonObject[] =>
+  parseAllDocuments(textAt(release, "manifest")).map((document) => mapAt(document.toJSON() as Json));
+
+async function applyObjects(): Promise<void> {
+  for (const object of objectsOf(next)) {
+    const path = pathOf(object);
+    const exists = (await fetch(`${server}${path}`)).ok;
+    await send(exists ? "PATCH" : "POST", exists ? path : path.replace(/\/[^/]+$/, ""), object);
+  }
+  const kept = objectsOf(next).map(pathOf);
+  for (const path of objectsOf(history.get(last)).map(pathOf)) if (!kept.includes(path)) await send("DELETE", path);
 }
-await send("PUT", `${secrets}/${secretName(last)}`, secretOf(history.get(last) ?? {}, "superseded"));
-await send("PUT", `${secrets}/${secretName(last + 1)}`, secretOf(next, "deployed"));
+
+try {
+  await send("POST", secrets, secretOf(next, "pending-rollback"));
+  let status = "failed";
+  try {
+    await applyObjects();
+    status = "deployed";
+  } finally {
+    await send("PUT", `${secrets}/${secretName(last)}`, secretOf(history.get(last) ?? {}, "superseded"));
+    await send("PUT", `${secrets}/${secretName(last + 1)}`, secretOf(next, status));
+  }
+} catch (error) {
+  process.stderr.write(`Error: ${(error as Error).message}\n`);
+  process.exitCode = 1;
+}

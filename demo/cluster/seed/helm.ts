@@ -11,6 +11,8 @@ export interface SampleRevision {
   readonly objects: readonly JsonObject[];
   readonly values?: JsonObject;
   readonly hooks?: JsonObject[];
+  readonly chartVersion?: string;
+  readonly isServerSide?: boolean;
 }
 
 const namespace = "web";
@@ -24,8 +26,12 @@ export function revisionSecret(sample: SampleRevision) {
     version: revision,
     config: values,
     hooks,
+    ...(sample.isServerSide === true && { apply_method: "ssa" }),
     info: { status, description: sample.description ?? (revision === 1 ? "Install complete" : "Upgrade complete") },
-    chart: { metadata: { apiVersion: "v2", name, version: `1.${revision}.0` }, values: { replicas: 2 } },
+    chart: {
+      metadata: { apiVersion: "v2", name, version: sample.chartVersion ?? `1.${revision}.0` },
+      values: { replicas: 2 },
+    },
     manifest: objects.map((object) => `---\n${JSON.stringify(object)}\n`).join(""),
   };
   const labels = { owner: "helm", name, status, version: String(revision) };

@@ -33,13 +33,13 @@ async function parsed(text: string, chart: ChartVersion, manifests: Manifests): 
     const read = await readLargeJson(text, { maxValues: 2_000_000, maxDepth: 50 });
     return read.kind === "json" ? read.value : undefined;
   }
-  const documents = await manifests.read(excerptOf(text, chart) ?? text, "maps");
+  const documents = await manifests.read(excerptOf(text.replaceAll("\r\n", "\n"), chart) ?? text, "maps");
   return isRefusal(documents) ? undefined : documents[0]?.content;
 }
 
 /** An index with only the entries that mention the version. null unless `entries` is in block style. */
 function excerptOf(text: string, { name, version }: ChartVersion): string | null {
-  const start = /^entries:[ \t]*\r?\n(?:[ \t]*(?:#.*)?\r?\n)*?( +)[^\s#]/m.exec(text);
+  const start = /^entries:[ \t]*\n(?:[ \t]*(?:#.*)?\n)*?( +)[^\s#]/m.exec(text);
   if (start === null) return null;
   const [, indent = ""] = start;
   const rest = text.slice(start.index);

@@ -2,10 +2,16 @@
 
 import { at, isJsonObject, type Json, type JsonObject } from "../../../core/json/json.ts";
 import type { Assignment } from "../../../core/records/helm.ts";
-import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { maskFields } from "../../../core/secrets/secret-fields.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
-import { assignedValues, formatValuePath, isInt64, isReplacedBy } from "../../../kubernetes/helm-values.ts";
+import {
+  assignedValues,
+  formatValuePath,
+  isInt64,
+  isReplacedBy,
+  namesSecret,
+} from "../../../kubernetes/helm-values.ts";
 import { formatValue, type Pair, pairsIn } from "./set-syntax.ts";
 
 export const setExample = "Write it like this: `/ops helm upgrade RELEASE --set image.tag=v2,replicas=3 -n NAMESPACE`";
@@ -40,8 +46,11 @@ function readSettings(flag: Setting["flag"], text: string): readonly Setting[] |
     );
   const settings = pairs.map((pair) => settingOf(flag, pair));
   // An overridden value is on the card too.
-  const alone = settings.map((one) => checkNoCredential({}, [one])).find((one) => one !== null);
-  return alone ?? checkNoCredential({}, settings) ?? settings;
+  const beforeOverrides = settings.flatMap((next, index) => {
+    const earlier = settings.slice(0, index);
+    return earlier.some((one) => isReplacedBy(one.path, next.path)) ? [earlier] : [];
+  });
+  return [...beforeOverrides, settings].map((some) => checkNoCredential({}, some)).find(isRefusal) ?? settings;
 }
 
 const isQuoted = (text: string): boolean => /^(["']).*\1$|^[^"]*"$|^"[^"]*$/.test(text);
@@ -76,6 +85,7 @@ export function checkNoCredential(stored: JsonObject, settings: readonly Setting
   const secret = assignments.find(
     ({ path, value }) =>
       typeof value !== "object" &&
+      !namesSecret(String(path.at(-1)), value) &&
       ((at(values, ...path) === value && at(masked, ...path) !== value) || redact(String(value)) !== String(value)),
   );
   if (secret === undefined) return null;

@@ -3,6 +3,7 @@
 import { isJsonObject, type Json, type JsonObject, listAt } from "../../../core/json/json.ts";
 import { maskFields } from "../../../core/secrets/secret-fields.ts";
 import { isPlainName, isSecretName } from "../../../core/secrets/secret-names.ts";
+import { namesSecret } from "../../../kubernetes/helm-values.ts";
 
 /** Everything below such a name may be a secret. Below `auth` or `tlsSecretPerHost` most is not. */
 const holdsSecrets = /(?:secret|password|credential|cred|token|key)s?_?(?:env|data|vars)?$/i;
@@ -12,9 +13,9 @@ const holdsSecrets = /(?:secret|password|credential|cred|token|key)s?_?(?:env|da
  * make them unreadable, so a plain default counts only under a name that promises a secret.
  */
 export function secretsAmong(values: JsonObject, defaults: JsonObject): readonly string[] {
-  const plain = new Set(leavesOf(defaults, false).flatMap(({ text, isNamed }) => (isNamed ? [] : [text])));
-  for (const { text, isNamed } of [...leavesOf(defaults, false), ...leavesOf(values, false)])
-    if (isNamed) plain.delete(text);
+  const [own, ofChart] = [leavesOf(values, "other"), leavesOf(defaults, "other")];
+  const plain = new Set([...ofChart, ...own.filter(({ under }) => under === "reference")].map(({ text }) => text));
+  for (const { text, under } of [...own, ...ofChart]) if (under === "secret") plain.delete(text);
   const found: string[] = [];
   maskFields({ values, defaults }, (value) => {
     if (!plain.has(value) || !isPlainName(value)) found.push(value);
@@ -25,15 +26,18 @@ export function secretsAmong(values: JsonObject, defaults: JsonObject): readonly
 
 interface Leaf {
   readonly text: string;
-  readonly isNamed: boolean;
+  /** The kind of name that it stands under. */
+  readonly under: "secret" | "reference" | "other";
 }
 
-function leavesOf(value: Json, isNamed: boolean): readonly Leaf[] {
-  if (typeof value === "string") return [{ text: value, isNamed }];
+function leavesOf(value: Json, under: Leaf["under"]): readonly Leaf[] {
+  if (typeof value === "string") return [{ text: value, under }];
   // An argument is named by the one before it, and a variable by the key beside it.
-  if (!isJsonObject(value)) return listAt(value).flatMap((item) => leavesOf(item, isNamed || typeof item === "string"));
+  if (!isJsonObject(value))
+    return listAt(value).flatMap((item) => leavesOf(item, typeof item === "string" ? "secret" : under));
   return Object.entries(value).flatMap(([key, item]) => {
-    const named = typeof item === "string" ? key === "value" || isSecretName(key) : holdsSecrets.test(key);
-    return leavesOf(item, isNamed || named);
+    if (namesSecret(key, item)) return leavesOf(item, "reference");
+    const isNamed = typeof item === "string" ? key === "value" || isSecretName(key) : holdsSecrets.test(key);
+    return leavesOf(item, isNamed ? "secret" : under);
   });
 }

@@ -1,0 +1,7 @@
+// Opens the chart repositories of a configuration's text, as the bot does.
+import { helmRepositories } from "../../../src/integrations/helm-repositories/index.ts";
+import { openSystems } from "../../../src/integrations/system/open.ts";
+import { configWith } from "../system/open-server.ts";
+
+export const openRepositories = (entries: readonly object[], password = "") =>
+  openSystems([helmRepositories], configWith(`helm-repositories: ${JSON.stringify(entries)}`), () => password);
