@@ -11,6 +11,7 @@ import type { Clusters } from "../core/ports/clusters.ts";
 import { noEffects } from "../core/ports/effects.ts";
 import type { Ports } from "../core/ports/index.ts";
 import { noPastChanges } from "../core/ports/past-changes.ts";
+import { noSystems } from "../core/ports/systems.ts";
 import { noIncidents } from "../core/records/incident-powers.ts";
 import type { Plan } from "../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
@@ -20,6 +21,8 @@ import { invoke } from "../dispatch/parse/invoke.ts";
 import type { Parsed } from "../dispatch/parse/parsed.ts";
 import { preparePlan } from "../dispatch/plan/prepare.ts";
 import { questionAbout } from "../dispatch/plan/question.ts";
+import { helmRepositories } from "../integrations/helm-repositories/index.ts";
+import { openSystems } from "../integrations/system/open.ts";
 import { manifestLimits } from "../integrations/yaml/limits.ts";
 import { openManifests } from "../integrations/yaml/manifests.ts";
 import { UsageError } from "./args.ts";
@@ -35,6 +38,8 @@ export interface PlanInput {
   readonly groups: readonly string[] | null;
   /** The client id of an agent that acts for the requester. */
   readonly agent?: string;
+  /** For the credentials of chart repositories. */
+  readonly env: Readonly<Record<string, string | undefined>>;
 }
 
 export interface MadePlan {
@@ -54,7 +59,10 @@ export async function makePlan(config: Config, asked: PlanInput): Promise<MadePl
   const manifests = openManifests(manifestLimits(config));
   try {
     return await withClusters(config, async ({ clusters, hasTagKey }) => {
-      const ports = { clock: systemClock, clusters, manifests, pastChanges: noPastChanges };
+      const systems = isHelmUpgrade(parsed.action)
+        ? openSystems([helmRepositories], config, (name) => asked.env[name])
+        : noSystems;
+      const ports = { clock: systemClock, clusters, manifests, systems, pastChanges: noPastChanges };
       const made = await planned(config, ports, { parsed, person });
       if (isRefusal(made)) return made;
       const isOwnDigest = !hasTagKey && made.plan.changes.some((change) => changeView(change).holdsSecrets);
@@ -99,8 +107,11 @@ const nobody = {
 /** The ports that the CLI provides. A verb that needs another one needs the running bot. */
 const portsHere: ReadonlySet<string> = new Set(["clock", "clusters", "manifests", "pastChanges"]);
 
-const isPlannedHere = ({ kind, needs }: AnyAction): boolean =>
-  kind === "change" && needs.every((name) => portsHere.has(name));
+/** Of all outside systems it needs only chart repositories, which it just reads. */
+const isHelmUpgrade = ({ name }: AnyAction): boolean => name === "helm upgrade";
+
+const isPlannedHere = (action: AnyAction): boolean =>
+  action.kind === "change" && (isHelmUpgrade(action) || action.needs.every((name) => portsHere.has(name)));
 
 function withManifest({ parsed, manifest }: PlanInput): Parsed | Refusal {
   const { action, typed } = parsed;

@@ -28,6 +28,7 @@ export const plan: CliRun = async (argv, env) => {
   const made = await makePlan(config, {
     parsed,
     manifest,
+    env,
     userId: as.value ?? null,
     ...(agent.value === undefined ? {} : { agent: agent.value }),
     groups: groups.value?.split(",").filter((name) => name !== "") ?? null,

@@ -6,6 +6,10 @@ import { copyFileSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs"
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
+import { textAt } from "../../src/core/json/json.ts";
+import { tryJson } from "../../src/core/json/read-json.ts";
+import { runCli } from "../cli/capture.ts";
+import { configText } from "../cli/config.ts";
 import { storeChart } from "../cluster/company/charts.ts";
 import { type ChartSource, openRealHelm } from "../cluster/company/helm.ts";
 import { startRegistry } from "../cluster/company/registry.ts";
@@ -15,6 +19,7 @@ import { kubeconfigText } from "../cluster/users.ts";
 import { serveFiles } from "../support/chart-repository.ts";
 import { approve, messageText, oneApproval, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { noRateLimit } from "../support/runbooks.ts";
+import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { ana, ben, startBotEnv } from "../support/test-env.ts";
 
 const namespace = `helm-charts-${process.pid}`;
@@ -70,7 +75,7 @@ test("upgrades of a chart with subcharts", async (t) => {
 
   await t.test("values reach aliased, disabled and nested subcharts, and the random password stays", async () => {
     const card = await done(
-      "shop --set sessions.size=large,search.enabled=true --set search.index.size=huge,extraEnvVars[0].value=fast,auth.existingSecret=shop-store",
+      "shop --set sessions.size=large,search.enabled=true --set search.index.size=huge,extraEnvVars[0].value=fast,auth.existingSecret=shop-store,extraEnvVarsSecret=shop-env",
     );
     assert.ok(card.includes(`chart store 1.0.0 from registry, ${first.digest}`), card);
     assert.match(card, /A checksum annotation changes with any upgrade/);
@@ -92,6 +97,28 @@ test("upgrades of a chart with subcharts", async (t) => {
     assert.match(await sendCommand(place, ana, upgrade("shop --version 0.9.0")), /before 1.0.0 are not supported/);
     assert.match(await sendCommand(place, ana, upgrade(String.raw`shop --set im\age.tag=l\atest`)), /Name a release/);
   });
+
+  await t.test(
+    "Guarantee (delivery): A rule that allows certain Helm values allows no other chart with them",
+    async () => {
+      const text = configText({
+        dataDirectory: directory,
+        checkpoints: join(directory, "checkpoints"),
+        clusters: `  - { name: production, environment: production, kubeconfig: ${kubeconfig} }`,
+        rules: `  - { name: replicas, when: { verbs: helm upgrade, args: { set: "replicaCount=*" } }, allow: true }
+  - { name: objects, when: { verbs: [apply, scale, set image] }, allow: true }`,
+        more: `helm-repositories: ${JSON.stringify(entries)}`,
+      });
+      const env = { REGISTRY_PASSWORD: registry.password };
+      const flags = ["--config", writeTemporaryFile(t, "countersign.yaml", text), "--as", ana, "--json"];
+      const decided = async (words: string) => {
+        const { out, err } = await runCli(["plan", ...upgrade(words).split(" "), ...flags], env);
+        return textAt(tryJson(out), "decision", "kind") || out + err;
+      };
+      assert.equal(await decided("shop --set replicaCount=2"), "allow");
+      assert.equal(await decided("shop --set replicaCount=2 --version 2.0.0+build.7"), "deny");
+    },
+  );
 
   await t.test("Guarantee (delivery): A chart that is published again after the request does not run", async () => {
     await publish(storeChart("1.1.0"));
