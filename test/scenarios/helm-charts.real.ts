@@ -175,6 +175,24 @@ test("upgrades of a chart with subcharts", async (t) => {
     },
   );
 
+  await t.test("the stored chart serves while its subcharts stay switched off", async () => {
+    const dependencies = [{ name: "search", version: "1.0.0", condition: "withSearch" }];
+    const chart = {
+      "Chart.yaml": JSON.stringify({ apiVersion: "v2", name: "lone", version: "1.0.0", dependencies }),
+      "Chart.lock": JSON.stringify({ dependencies }),
+      "values.yaml": "withSearch: false\nsize: small\n",
+      "templates/a.yaml":
+        "{ apiVersion: v1, kind: ConfigMap, metadata: { name: lone }, data: { size: {{ .Values.size }} } }",
+      "charts/search/Chart.yaml": "apiVersion: v2\nname: search\nversion: 1.0.0\n",
+    };
+    await install("lone", await helm.pack(chart));
+    assert.match(await done("lone --set size=large"), /small → large/);
+    assert.match(
+      await sendCommand(place, ana, upgrade("lone --set withSearch=true")),
+      /may switch on.*helm-repositories/s,
+    );
+  });
+
   await place.stopBot();
   const all = JSON.stringify([
     place.slack.messages("#platform-approvals"),

@@ -1,6 +1,6 @@
 // `helm upgrade`: changes values of a release, or the version of its chart.
 
-import { chartRepositoriesFor } from "../../core/ports/chart-repositories.ts";
+import { chartRepositoriesFor } from "../../core/ports/chart-system.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import type { Draft, Invocation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";

@@ -2,10 +2,6 @@
 
 import type { Refusal } from "../refusal.ts";
 import type { Manifests } from "./manifests.ts";
-import type { Systems } from "./systems.ts";
-
-/** Its section of the configuration. */
-export const chartSystem = "helm-repositories";
 
 export interface ChartVersion {
   readonly name: string;
@@ -27,14 +23,6 @@ export interface ChartSource {
 
 export interface ChartRepository extends ChartSource {
   readonly name: string;
-}
-
-/** Those from which the releases of this cluster may get charts, in the configuration's order. */
-export function chartRepositoriesFor(systems: Pick<Systems, "instances">, cluster: string): readonly ChartRepository[] {
-  return systems
-    .instances(chartSystem)
-    .filter(({ clusters }) => clusters.length === 0 || clusters.includes(cluster))
-    .map(({ name, port }) => ({ ...(port as ChartSource), name }));
 }
 
 /** Names and versions become parts of addresses. */

@@ -35,7 +35,7 @@ export interface PinnedChart {
  */
 export type StoredIntegers = "most" | "large" | "all" | "none";
 
-export interface NumberTypes {
+interface NumberTypes {
   /** In a change without `assignments`: the dotted paths in `set` that are integers. */
   readonly integers?: readonly string[];
   readonly stored: StoredIntegers;

@@ -1,6 +1,6 @@
 // Runs Helm for an approved change. The stored release says how it ended, also after a restart.
 
-import { chartRepositoriesFor } from "../../core/ports/chart-repositories.ts";
+import { chartRepositoriesFor } from "../../core/ports/chart-system.ts";
 import type { Helm } from "../../core/ports/helm.ts";
 import { formatRequester } from "../../core/records/agent.ts";
 import { formatReleaseArgs, isPending, type ReleaseChange, revisionAfter } from "../../core/records/helm.ts";

@@ -1,7 +1,8 @@
 // Defines a chart repository or an OCI registry as an outside system, from which `helm upgrade` gets charts.
 
 import * as s from "../../core/config/settings.ts";
-import { type ChartSource, chartSystem } from "../../core/ports/chart-repositories.ts";
+import type { ChartSource } from "../../core/ports/chart-repositories.ts";
+import { chartSystem } from "../../core/ports/chart-system.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";

@@ -5,7 +5,7 @@ import { createHash } from "node:crypto";
 import { after, test } from "node:test";
 import { stringify } from "yaml";
 import { partsNeedingApproval } from "../../../src/config/approved-sections.ts";
-import { chartRepositoriesFor } from "../../../src/core/ports/chart-repositories.ts";
+import { chartRepositoriesFor } from "../../../src/core/ports/chart-system.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { entryIn } from "../../../src/integrations/helm-repositories/index-entry.ts";
 import { sections } from "../../../src/integrations/index.ts";

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
-import { chartRepositoriesFor } from "../../../src/core/ports/chart-repositories.ts";
+import { chartRepositoriesFor } from "../../../src/core/ports/chart-system.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { openManifests } from "../../../src/integrations/yaml/manifests.ts";
 import { storeChart } from "../../cluster/company/charts.ts";

@@ -5,16 +5,16 @@ import { type JsonObject, textAt } from "../../../core/json/json.ts";
 import {
   type ChartRepository,
   type ChartVersion,
-  chartSystem,
   isChartName,
   isChartVersion,
 } from "../../../core/ports/chart-repositories.ts";
+import { chartSystem } from "../../../core/ports/chart-system.ts";
 import type { WantedUpgrade } from "../../../core/ports/helm.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
 import type { PinnedChart } from "../../../core/records/helm.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { type ArchivedFile, filesIn, maxUnpackedBytes } from "./archive.ts";
-import { type ChartFiles, chartFiles, hasSubcharts, isSafeSchema } from "./chart.ts";
+import { type ChartFiles, chartFiles, hasSubcharts, isSafeSchema, maySwitchOnSubchart } from "./chart.ts";
 
 export interface Chart {
   /** Helm's argument, which names a folder or a file among `files`. */
@@ -43,7 +43,7 @@ export const chartVersionOf = (release: JsonObject): ChartVersion => ({
 
 export async function chartsFor(
   release: JsonObject,
-  { repositories, version, approved }: WantedUpgrade,
+  { repositories, version, approved, assignments }: WantedUpgrade,
   manifests: Manifests,
 ): Promise<Charts | Refusal> {
   const stored = chartVersionOf(release);
@@ -59,7 +59,12 @@ export async function chartsFor(
   const replaced = approved?.version === wanted.version ? checkPinned(approved, next) : null;
   if (replaced !== null) return replaced;
   if (running !== null) return next === null ? noSuchVersion(wanted, origin?.name) : { running, next };
-  if (!isSame || hasSubcharts(release)) return noRepository(release, asked, isSame);
+  const its = `The chart of Helm release ${textAt(release, "name")} has subcharts`;
+  const lacking = (need: string): Refusal => noRepository(stored, asked, need);
+  if (!isSame) return lacking("A new version must come from the repository that has the running one.");
+  if (hasSubcharts(release)) return lacking(`${its}, which Helm does not store.`);
+  if (maySwitchOnSubchart(release, assignments))
+    return lacking(`${its} that these values may switch on, and Helm does not store them.`);
   const chart = storedChart(release);
   return isRefusal(chart) ? chart : { running: chart, next: chart };
 }
@@ -147,11 +152,7 @@ const noSuchVersion = ({ name, version }: ChartVersion, repository = ""): Refusa
     "Type the chart's version exactly as the repository has it. It is not the app's version.",
   );
 
-function noRepository(release: JsonObject, asked: readonly ChartRepository[], isSame: boolean): Refusal {
-  const { name, version } = chartVersionOf(release);
-  const need = isSame
-    ? `The chart of Helm release ${textAt(release, "name")} has subcharts, which Helm does not store.`
-    : "A new version must come from the repository that has the running one.";
+function noRepository({ name, version }: ChartVersion, asked: readonly ChartRepository[], need: string): Refusal {
   const where = asked.length === 0 ? "" : ` The bot asked ${asked.map((one) => one.name).join(", ")}.`;
   return refuse(
     "no-such-system",

@@ -1,5 +1,6 @@
 // Turns the chart stored in a Helm release back into files that Helm can load.
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { Assignment } from "../../../core/records/helm.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { parseClusterJson } from "../request.ts";
 
@@ -28,6 +29,7 @@ export function chartFiles(release: JsonObject): ChartFiles | Refusal {
       elsewhere,
     );
   files.set("Chart.yaml", JSON.stringify(mapAt(chart, "metadata")));
+  if (isJsonObject(chart.lock)) files.set("Chart.lock", JSON.stringify(chart.lock));
   files.set("values.yaml", JSON.stringify(mapAt(chart, "values")));
   if (textAt(chart, "schema") !== "") files.set("values.schema.json", Buffer.from(textAt(chart, "schema"), "base64"));
   if (!isSafeSchema(String(files.get("values.schema.json") ?? "{}")))
@@ -44,10 +46,19 @@ function isInside(name: string): boolean {
   return parts[0] !== "charts" && !/[\\\0]/.test(name) && parts.every((part) => !["", ".", ".."].includes(part));
 }
 
-/** A chart in `charts/` need not be declared. */
+/** Helm drops a subchart that is switched off, and only the lock still names it. Its condition may be any key. */
+export function maySwitchOnSubchart(release: JsonObject, assignments: readonly Assignment[]): boolean {
+  const names = listAt(release, "chart", "lock", "dependencies").map((one) => textAt(one, "name"));
+  return (
+    names.length > 0 &&
+    assignments.some(({ path, value }) => value === true || value === null || names.includes(String(path[0])))
+  );
+}
+
+/** Those that are switched on. A chart in `charts/` need not be declared. */
 export function hasSubcharts(release: JsonObject): boolean {
   return (
-    ["metadata", "lock"].some((part) => listAt(release, "chart", part, "dependencies").length > 0) ||
+    listAt(release, "chart", "metadata", "dependencies").length > 0 ||
     /^# Source: [^/\n]+\/charts\//m.test(textAt(release, "manifest")) ||
     listAt(release, "hooks").some((hook) => /^[^/]+\/charts\//.test(textAt(hook, "path")))
   );
