@@ -25,6 +25,7 @@ import type { Workload } from "../../kubernetes/live/neighbours.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts, type WorkloadWithRollouts } from "../../kubernetes/live/workload-ref.ts";
 import { isSameNormalized, normalizeObject } from "../../kubernetes/normalise.ts";
+import { markFailedInHelm } from "../helm/releases/failed-templates.ts";
 import { checkRolledOut, redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { undo } from "../rollouts/undo.ts";
 import { patchWorkloads } from "./rights/access.ts";
@@ -62,12 +63,12 @@ export const rollback = defineChange({
     target: target({ kinds: workloads, scope: "object", summary: "the workload or Rollout" }),
     to: flagOf(revision, wholeNumber(revision)),
   },
-  needs: ["clusters", "pastChanges"],
+  needs: ["clusters", "manifests", "pastChanges"],
   observe: async (ports, args): Promise<Facts | Refusal> => {
     const live = await readWithRollouts(ports.clusters, args.target);
     if (isRefusal(live)) return live;
     const revisions = await listMarkedRevisions(ports, live);
-    return isRefusal(revisions) ? revisions : { live, revisions };
+    return isRefusal(revisions) ? revisions : { live, revisions: await markFailedInHelm(ports, live, revisions) };
   },
   decide: ({ live, revisions }, args, commandContext) => {
     if (isRollout(live.ref)) return asUndo(undo.decide({ live, revisions }, args, commandContext), args);
