@@ -6,10 +6,10 @@ import { join } from "node:path";
 import { Agent, request } from "undici";
 import { type Json, listAt, textAt } from "../../../src/core/json/json.ts";
 import { type Index, mappingsOf } from "../../../src/integrations/elasticsearch/fake-index.ts";
+import { findJava } from "../../support/java.ts";
 import { startProcess, tailsOf } from "../component-process.ts";
 import { freePorts } from "../ports.ts";
 import { until } from "../until.ts";
-import { findJava } from "../../support/java.ts";
 import { installOpenSearch } from "./opensearch-install.ts";
 
 export interface OpenSearch {

@@ -99,7 +99,8 @@ export function suspensionLines(object: JsonObject, { afterMs }: PlannedEnd, fac
   const end = isApplicationSet(object)
     ? `For ${length} it leaves the sync policy of its apps alone, so that they can be suspended. They go on syncing until then.`
     : `After ${length} it syncs by itself again, also during a halt or a freeze. Update the source before then to keep your change.`;
-  const removal = "This Argo CD is older than 3.1, so the bot removes syncPolicy.automated and puts it back afterwards.";
+  const removal =
+    "This Argo CD is older than 3.1, so the bot removes syncPolicy.automated and puts it back afterwards.";
   return [end, ...(removesAutomated(facts.how) ? [removal] : []), ...ownerLines(facts)];
 }
 

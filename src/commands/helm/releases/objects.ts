@@ -58,7 +58,13 @@ async function touched(
   return { change: withReplicas(change, isServerSide && sharesReplicas(live)), liveLabels: labelsOf(live) };
 }
 
-const oneByDefault = ["Deployment.apps", "StatefulSet.apps", "ReplicaSet.apps", "ReplicationController.", "Rollout.argoproj.io"];
+const oneByDefault = [
+  "Deployment.apps",
+  "StatefulSet.apps",
+  "ReplicaSet.apps",
+  "ReplicationController.",
+  "Rollout.argoproj.io",
+];
 
 /** A chart stops setting the replicas when its autoscaler is turned on. They fall back to one, unless they `stay`. */
 function withReplicas(change: PreviewedChange, stay: boolean): PreviewedChange {
