@@ -1,5 +1,6 @@
 // Finds the commands that an answer suggests, and types them as a person would.
 import assert from "node:assert/strict";
+import { actionOf } from "../../src/integrations/slack/render/controls.ts";
 import { approve, cardOf, requestIn, sendCommand, waitForCardText } from "./chat.ts";
 import { ana, type BotEnv, ben } from "./test-env.ts";
 
@@ -9,7 +10,9 @@ const commandsIn = (answer: string): readonly string[] =>
 function buttonsIn(value: unknown): readonly string[] {
   if (typeof value !== "object" || value === null) return [];
   const { action_id: action, value: command } = value as Record<string, unknown>;
-  return String(action).startsWith("run-command") ? [String(command)] : Object.values(value).flatMap(buttonsIn);
+  return actionOf(String(action)) === "run-command" && command !== undefined
+    ? [String(command)]
+    : Object.values(value).flatMap(buttonsIn);
 }
 
 /** The commands in the text and behind the buttons of the answer. */

@@ -1,9 +1,10 @@
-// Decides whether a problem began with a Deployment's latest release, and suggests the rollback if that would help.
+// Decides whether a problem began with the latest release of a Deployment or a Rollout, and suggests the rollback if that would help.
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { counted } from "../../core/text/plural.ts";
 import { minuteMs } from "../../core/time/duration.ts";
+import { rolloutHash } from "../../kubernetes/argo-rollout.ts";
 import { withoutHash } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import type { Evidence, Finding, Next } from "./finding.ts";
@@ -13,8 +14,12 @@ import { type Group, isWanted } from "./pod-groups.ts";
 import { momentAt } from "./times.ts";
 import type { World } from "./world.ts";
 
-export const revisionOf = (set: KubeObject | undefined): number =>
-  Number(textAt(set, "metadata", "annotations", "deployment.kubernetes.io/revision") || 0);
+/** Argo Rollouts keeps the same annotations as the Deployment controller. */
+const annotationOf = (set: KubeObject | undefined, name: string): string =>
+  textAt(set, "metadata", "annotations", `deployment.kubernetes.io/${name}`) ||
+  textAt(set, "metadata", "annotations", `rollout.argoproj.io/${name}`);
+
+export const revisionOf = (set: KubeObject | undefined): number => Number(annotationOf(set, "revision") || 0);
 
 export interface Release {
   readonly revision: number;
@@ -63,7 +68,7 @@ export function releaseOf(world: World, set: KubeObject, since: number | null, d
   const older = newestFirst.slice(count).filter((one) => startsAs(one) !== startsAs(set));
   const serving = older.find((one) => readyOf(one) > 0);
   // After a rollback, the revision before is the one that somebody has just left.
-  const isBack = textAt(first, "metadata", "annotations", "deployment.kubernetes.io/revision-history") !== "";
+  const isBack = annotationOf(first, "revision-history") !== "";
   const previous = serving ?? (isBack ? undefined : older[0]);
   if (previous === undefined) return null;
   const part = (one: KubeObject) => canonicalJson(dependsOn?.(mapAt(one, "spec", "template")) ?? null);
@@ -88,12 +93,13 @@ const onlyRestarts = /restart(?:ed)?[-_]?at|checksum|[-/]hash$|reloade[dr]|redep
 function startsAs(set: KubeObject): string {
   const template = withoutHash(mapAt(set, "spec", "template"));
   const annotations = Object.entries(mapAt(template, "metadata", "annotations"));
+  const { [rolloutHash]: _, ...labels } = mapAt(template, "metadata", "labels");
   const containers = listAt(template, "spec", "containers").map((one) => ({
     ...mapAt(one),
     env: listAt(one, "env").filter((variable) => !textAt(variable, "name").startsWith("STAKATER_")),
   }));
   return canonicalJson({
-    labels: mapAt(template, "metadata", "labels"),
+    labels,
     annotations: Object.fromEntries(annotations.filter(([key]) => !onlyRestarts.test(key))),
     spec: { ...mapAt(template, "spec"), containers },
   });

@@ -7,6 +7,7 @@ import { message, type Part, time } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { formatRolloutState, rolloutState } from "../../kubernetes/argo-rollout.ts";
+import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import { isDeployment, listReferringRollouts, refersTo } from "../../kubernetes/live/workload-ref.ts";
 import { rolloutStatus } from "../../kubernetes/rollout-status.ts";
 import { refOf } from "./releases/objects.ts";
@@ -30,7 +31,9 @@ export const helmStatus = defineRead({
     if (isRefusal(found)) return found;
     const content = await found.helm.content(found.newest);
     if (isRefusal(content)) return content;
-    const workloads = content.objects.filter((one) => /^(Deployment|StatefulSet|DaemonSet)$/.test(textAt(one, "kind")));
+    const workloads = content.objects.filter((one) =>
+      /^(Deployment|StatefulSet|DaemonSet|Rollout)$/.test(textAt(one, "kind")),
+    );
     const states = await mapConcurrently(workloads.slice(0, workloadsRead), 8, async (one) => [
       nameOf(one),
       await stateOf(found, one),
@@ -78,5 +81,6 @@ async function stateOf(found: FoundRelease, workload: KubeObject): Promise<strin
   if (rollout !== undefined)
     return `run by Rollout ${rollout.ref.name}: ${formatRolloutState(rolloutState(rollout.object))}`;
   const live = await found.cluster.read(ref);
-  return live === null ? "missing" : isRefusal(live) ? live.message : rolloutStatus(live).says;
+  if (live === null || isRefusal(live)) return live?.message ?? "missing";
+  return isRollout(ref) ? formatRolloutState(rolloutState(live)) : rolloutStatus(live).says;
 }
