@@ -15,8 +15,10 @@ import {
   type RollbackRoute,
   rolloutRollbackRoute,
 } from "../kubernetes/gitops/rollback-route.ts";
+import { undoTarget } from "../kubernetes/history.ts";
 import { readLive } from "../kubernetes/live/live.ts";
 import { provenOwner } from "../kubernetes/live/owners.ts";
+import { listRevisions } from "../kubernetes/live/revisions.ts";
 import { decideNow } from "./decide/decide-now.ts";
 import { typedIn, withIncidents } from "./decide/with-incidents.ts";
 import type { ExecutionDeps } from "./handling.ts";
@@ -42,8 +44,7 @@ export async function planTyped(planner: Planner, invoked: Invoked, occasion: Oc
   const ref = invoked.action.name === verb && meant?.kind === "object" ? meant.object : null;
   if (ref?.kind.kind === "Rollout") return ofRollout({ planner, invoked, occasion, ref });
   const plan = await planOf(planner, invoked, occasion);
-  // --to counts the workload's own revisions.
-  if (ref === null || invoked.invocation.args.to !== undefined) return { invoked, plan };
+  if (ref === null) return { invoked, plan };
   const isOwned = isRefusal(plan)
     ? plan.code === "owner-reverts"
     : plan.risks.some(({ kind }) => kind === "gitops-owns" || kind === "helm-owns");
@@ -75,7 +76,10 @@ async function ofRollout(rollback: Rollback): Promise<Planned> {
 async function ofOwned(rollback: Rollback, plain: Plan | Refusal): Promise<Planned> {
   const { planner, invoked, occasion, ref } = rollback;
   const way = await wayOf(clustersOf(rollback), ref);
-  if (way === null) return { invoked, plan: plain };
+  const { to } = invoked.invocation.args;
+  // --to counts the workload's own revisions. Of those an owner knows only the previous one, which a diagnosis offers.
+  const isPlain = to !== undefined && !(way?.isOnlyWay === true && (await isPrevious(rollback, Number(to))));
+  if (way === null || isPlain) return { invoked, plan: plain };
   const fallBack = (why: string): Planned => ({
     invoked,
     plan: isRefusal(plain)
@@ -95,6 +99,13 @@ async function ofOwned(rollback: Rollback, plain: Plan | Refusal): Promise<Plann
   if (step !== undefined && (await isAccepted(rollback, step.command))) return { invoked, plan: other.plan };
   const obstacle = checkCoversWorkload(ref, other) ?? (await refusalReason(rollback, other));
   return obstacle === null ? other : fallBack(`${way.because} The bot can't go through it: ${obstacle}`);
+}
+
+async function isPrevious(rollback: Rollback, revision: number): Promise<boolean> {
+  const live = await readLive(clustersOf(rollback), rollback.ref);
+  const revisions = isRefusal(live) ? live : await listRevisions(clustersOf(rollback), live);
+  const previous = isRefusal(revisions) ? revisions : undoTarget(revisions, undefined);
+  return !isRefusal(previous) && previous.revision === revision;
 }
 
 async function wayOf(clusters: Clusters, ref: ObjectRef): Promise<RollbackRoute | null> {

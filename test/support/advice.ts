@@ -32,6 +32,6 @@ export async function followAdvice(place: BotEnv, command: string, left = 4): Pr
     return [command];
   }
   const [advice] = commandsIn(answer);
-  assert.ok(advice !== undefined && left > 0, `${command}: ${answer}`);
+  assert.ok(advice !== undefined && !advice.startsWith("help") && left > 0, `${command}: ${answer}`);
   return [...(await followAdvice(place, advice, 0)), ...(await followAdvice(place, command, left - 1))];
 }

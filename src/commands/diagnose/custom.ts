@@ -15,8 +15,8 @@ export const isArgoRollout = (object: KubeObject): boolean =>
   object.kind === "Rollout" && textAt(object, "apiVersion").startsWith("argoproj.io/");
 
 /**
- * True for a custom resource, except Spark's, which have checks of their own. `logs` and `rollback` don't treat it as a
- * workload, so a finding about pods stays on the workload that it created.
+ * True for a custom resource, except Spark's, which have checks of their own. `logs` and `rollback` treat only a
+ * Rollout as a workload, so a finding about the pods of any other stays on the workload that it created.
  */
 export const reportsOwnState = (object: KubeObject): boolean =>
   isCustomApi(textAt(object, "apiVersion")) && !textAt(object, "apiVersion").startsWith(`${sparkGroup}/`);

@@ -6,7 +6,7 @@ import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { selectorMatches } from "../../kubernetes/selector.ts";
 import { isAwaited, waitingInit } from "./awaited.ts";
 import { isRoute, servedBy } from "./custom/references.ts";
-import { reportsOwnState } from "./custom.ts";
+import { isArgoRollout, reportsOwnState } from "./custom.ts";
 import { type Certificate, type Facts, listKey } from "./facts.ts";
 import { identityOf, keyOf, type Named, nameOf } from "./named.ts";
 import { needsOf } from "./needs.ts";
@@ -70,7 +70,7 @@ export function worldOf(facts: Facts): World {
   const workload = (object: KubeObject): KubeObject => {
     let top = object;
     for (let above = controller(top); above !== undefined && above !== top; above = controller(top)) {
-      if (reportsOwnState(above)) break;
+      if (reportsOwnState(above) && !isArgoRollout(above)) break;
       top = above;
     }
     return top;
