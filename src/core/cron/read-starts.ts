@@ -61,6 +61,10 @@ function readDated(text: string, now: number): Starts | Refusal | null {
   if (time === undefined) return null;
   const minute = readClock(time, "at");
   if (isRefusal(minute)) return minute;
+  if (monthly === null && time === "midnight" && day !== "tonight")
+    return invalidTiming(`“${text}” could be the start or the end of that day.`, "Write 00:00 for its start.");
+  if (day === "tonight" && minute >= 6 * 60 && minute < 12 * 60)
+    return invalidTiming(`${clockText(minute * minuteMs)} is in the morning, not tonight.`, "Add pm, or name the day.");
   return monthly === null ? onDate(day, minute, now) : onDayOfMonth(day, minute);
 }
 
