@@ -1,6 +1,8 @@
 // Tests causes that lie in another object than the one that fails, from the question to the answer.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { addressesOf } from "../../../src/commands/diagnose/network/addresses.ts";
+import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
 import { app, askAbout, inNamespace, type Question } from "./apps.ts";
 import { caller, ingress, pods, policy, unready } from "./cases/calls.ts";
@@ -175,4 +177,24 @@ test("a drain that a budget blocks shows for the namespace and the cluster, and 
     status: { conditions: [condition("Available", "False", "MissingEndpoints")] },
   });
   assert.deepEqual(await roots([api], null), ["api-unavailable v1.example.com"]);
+});
+
+test("no part of a password is taken for a host, and the host behind it is still found", () => {
+  const hostsIn = (container: JsonObject) =>
+    addressesOf(
+      { get: () => undefined, log: () => "" },
+      object("v1", "Pod", "web", { spec: { containers: [{ name: "app", ...container }] } }),
+    ).map(({ host }) => host);
+  const env = (name: string, value: string) => ({ env: [{ name, value }] });
+  for (const [container, hosts] of [
+    [env("PGPASSWORD", "p@ssw0rd"), []],
+    [env("API_TOKEN", "winter:2031"), []],
+    [env("DATABASE_URL", "postgres://app:p@ssw0rd@db/books"), ["db"]],
+    [env("STORE", "amqp://app:half/word@queue:5672"), ["queue"]],
+    [env("STORE", "http://ledger:8080/users/a"), ["ledger"]],
+    [env("DB_DSN", "app:p@ssw0rd@db:3306/books"), ["db"]],
+    [{ args: ["sh", "-c", "until mysql -h db --password=p@ssw0rd; do sleep 1; done"] }, ["db"]],
+    [{ args: ["curl", "-u", "admin:12345", "http://ledger"] }, ["ledger"]],
+  ] as const)
+    assert.deepEqual(hostsIn(container), hosts, JSON.stringify(container));
 });

@@ -1,6 +1,8 @@
 // Finds the addresses of Services that a pod names in its environment, arguments, ConfigMaps and logs.
 import { type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { isSecretName } from "../../../core/secrets/secret-names.ts";
+import { maskText } from "../../../core/secrets/secrets.ts";
 import { type Named, nameOf } from "../named.ts";
 import { needsOf } from "../needs.ts";
 
@@ -35,10 +37,24 @@ const maxTextLength = 20_000;
 
 type Found = Omit<Address, "source" | "container">;
 
+/** A password may hold `@` and `/`. Digits before a path are a port. */
+const userInfo = /:\/\/(?:[^\s/@:]{0,200}:(?!\d{2,5}[/?,])[^\s"']{0,200}|[^\s/@]{0,200})@/g;
+
+/** A part of a password can look like a host, and must not be repeated as one. */
 function addressesIn(text: string, namespace: string, setting = ""): readonly Found[] {
   if (otherSetting.test(setting)) return [];
-  // A password is no host, and must not be repeated as one.
-  const clean = text.slice(-maxTextLength).replaceAll(/:\/\/[^\s/@]{0,200}@/g, "://");
+  const clean = text.slice(-maxTextLength).replaceAll(userInfo, "://");
+  if (isSecretName(setting)) {
+    const [address = ""] = /:\/\/[^\s/?]*|@[\w.-]{1,253}:\d{2,5}(?=\/)/.exec(clean) ?? [];
+    return hostsIn(address, namespace, setting);
+  }
+  // Most texts name no host, and masking is slow.
+  if (hostsIn(clean, namespace, setting).length === 0) return [];
+  const masked = maskText(clean, "config", () => "***");
+  return hostsIn(masked, namespace, setting);
+}
+
+function hostsIn(clean: string, namespace: string, setting: string): readonly Found[] {
   return [...clean.matchAll(hostPattern)].flatMap(([whole, before, host = "", port]): readonly Found[] => {
     const labels = host.split(".");
     const svc = labels.indexOf("svc");
