@@ -240,6 +240,19 @@ test("alerts of an ordinary monitoring set-up", async (t) => {
   });
 });
 
+test("alerts of two teams' exporters call both teams, although they have one name", async (t) => {
+  const escalation = [{ namespaces: ["monitoring"], schedules: ["secondary"] }, { schedules: ["primary"] }];
+  const testEnv = await startIncidentTestEnv(t, { config: withIncidents({ escalation }) });
+  const down = (namespace: string, instance: string) =>
+    alert("HostDown", { job: "node-exporter", namespace, instance });
+  await testEnv.fire([down("monitoring", "10.0.0.1:9100"), down("data", "10.0.0.2:9100")]);
+  await testEnv.fire([down("monitoring", "10.0.0.3:9100"), down("shop", "10.0.0.4:9100")]);
+  assert.match(await summaryOf(testEnv, "inc-1"), /2 of 2 firing/);
+  assert.match(await summaryOf(testEnv, "inc-2"), /2 of 2 firing/);
+  for (const user of [finn, ben])
+    await until(testEnv, () => testEnv.slack.directMessages(user).some(({ text }) => text.includes("HostDown")));
+});
+
 test("alerts in Alertmanager's list", async (t) => {
   const listed = [
     { alertname: "HighErrorRate", severity: "critical", namespace: "shop", service: "checkout" },

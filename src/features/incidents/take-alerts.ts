@@ -17,7 +17,7 @@ import type { Deps } from "../../dispatch/deps.ts";
 import { isFirst } from "../../dispatch/once.ts";
 import { type AlertChanges, alertChangesOf, type BegunAlert, type EndedAlert, needsCheck } from "./alert-changes.ts";
 import { announcementChannel, occasionOf } from "./declare.ts";
-import { type AlertHome, homeKey, takesAlert } from "./model/alert-home.ts";
+import { type AlertHome, callsTheSame, homeKey, takesAlert } from "./model/alert-home.ts";
 import { alertNews, allClear, flappingAfterEnd } from "./model/alert-news.ts";
 import type { RatedAlert } from "./model/alerts.ts";
 import {
@@ -155,11 +155,11 @@ async function begin(taking: AlertTx, fresh: readonly BegunAlert[]): Promise<voi
     const own = subjectOf(worst.alert);
     const isFull = open.size >= maxOpenedByAlerts;
     let id =
-      homeOf((home) => takesAlert(home, worst.alert)) ??
+      homeOf((home) => takesAlert(home, worst.alert) && callsTheSame(home, worst.alert, config)) ??
       homeOf(({ title, service }) => isFull && service === null && title === overflow.title);
     if (id === undefined) {
       id = await opened(taking, isFull ? overflow : { ...own, ...worst });
-      homes.set(isFull ? overflow : own, id);
+      homes.set(isFull ? overflow : { ...own, alert: worst.alert }, id);
     }
     if (!joining.has(id)) joining.set(id, []);
     joining.get(id)?.push(group);

@@ -2,17 +2,30 @@
 
 import { formatAlertObject } from "../../../core/alerts/subject.ts";
 import type { FiredAlert } from "../../../core/records/alert.ts";
-import type { Incident } from "../../../core/records/incident.ts";
+import type { Incident, IncidentsConfig } from "../../../core/records/incident.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { subjectOf } from "./alerts.ts";
+import { schedulesFor } from "./due.ts";
 import { isAboutTheSame, maxIncidentTitleLength } from "./open.ts";
 
 export type AlertHome = Pick<Incident, "title" | "service"> & Partial<Pick<Incident, "alert">>;
 
 /** Alerts with the same key go to the same incident. */
-export function homeKey({ cluster, unknownCluster, namespace, workload, name, object }: FiredAlert): string {
+export function homeKey(alert: FiredAlert): string {
+  const { cluster, unknownCluster, namespace, exporterNamespace = "", workload, name, object } = alert;
   const about = workload ?? (object?.kind === "Address" ? object.name : name);
-  return `${cluster ?? `?${unknownCluster?.value}`}:${namespace}/${about}`;
+  return `${cluster ?? `?${unknownCluster?.value}`}:${namespace}/${about} ${exporterNamespace}`;
+}
+
+/** Alerts of machines have no namespace, but their exporters may be those of different teams. Each team must be called. */
+export function callsTheSame(
+  { service, alert: first }: AlertHome,
+  alert: FiredAlert,
+  config: IncidentsConfig,
+): boolean {
+  if (!first || service?.namespace !== null) return true;
+  const [called, wanted] = [first, alert].map((one) => schedulesFor({ service, alert: one }, config).join());
+  return called === wanted;
 }
 
 export function takesAlert(home: AlertHome, alert: FiredAlert): boolean {

@@ -4,7 +4,10 @@ import { isOngoing } from "../../../core/records/incident.ts";
 import { dayMs, minuteMs } from "../../../core/time/duration.ts";
 import { reachedAt, zonedAt } from "../../../core/time/zone.ts";
 
-export function schedulesFor({ service, alert }: Incident, { escalation }: IncidentsConfig): readonly string[] {
+export function schedulesFor(
+  { service, alert }: Pick<Incident, "service" | "alert">,
+  { escalation }: IncidentsConfig,
+): readonly string[] {
   // An alert of an unknown cluster still names its namespace.
   const { namespace = null } = service ?? (alert?.unknownCluster === undefined ? {} : alert);
   // Those who look after the exporter also answer for the nodes and probes that it reports on.
