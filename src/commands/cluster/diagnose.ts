@@ -17,7 +17,7 @@ import { type Diagnosis, diagnose as judge } from "../diagnose/diagnose.ts";
 import { collect } from "../diagnose/gather/collect.ts";
 import { usedChanges } from "../diagnose/gather/of-changes.ts";
 import { render } from "../diagnose/gather/render.ts";
-import { withoutDeniedLogs } from "../diagnose/gather/without-logs.ts";
+import { withinPolicy } from "../diagnose/gather/within-policy.ts";
 import { momentsIn } from "../diagnose/moments.ts";
 
 export interface DiagnosisResult {
@@ -54,13 +54,14 @@ export const diagnose = defineRead({
     }),
     why: onOff("all evidence, with its weight"),
   },
-  needs: ["clusters", "clock", "systems", "policy"],
+  needs: ["clusters", "clock", "systems", "policy", "checks"],
   observe: async (ports, { target }, { person }) =>
-    runDiagnosis({ ...ports, clusters: await withoutDeniedLogs(ports, target, person) }, target, person.zone),
+    runDiagnosis({ ...ports, clusters: await withinPolicy(ports, target, person) }, target, person.zone),
   answer: ({ cluster, diagnosis, pictures, symptoms, pages }, { why }) => {
     const said = render(diagnosis, { cluster, isWhole: why });
     const cause = diagnosis.causes[0]?.says ?? null;
-    const gist = { cause, since: diagnosis.since, symptoms };
+    const namespaces = [...new Set(diagnosis.causes.flatMap(({ object, on }) => [object.namespace, on.namespace]))];
+    const gist = { cause, since: diagnosis.since, symptoms, namespaces: namespaces.filter((one) => one !== "") };
     return { ...said, gist, parts: [...said.parts, ...linksTo(pages)], attachments: pictures.map(plotOf) };
   },
 });

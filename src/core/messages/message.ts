@@ -91,6 +91,8 @@ export interface Message {
     readonly cause: string | null;
     readonly since: number | null;
     readonly symptoms: readonly string[];
+    /** Where its causes lie. */
+    readonly namespaces?: readonly string[];
   };
   /** The memory of a digest of checks. Dispatch stores it when it sends the message; surfaces ignore it. */
   readonly remember?: CheckMemory;

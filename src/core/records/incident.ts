@@ -126,6 +126,8 @@ export interface Incident {
   readonly calls?: readonly { readonly to: string; readonly key: string; readonly text: string }[];
   /** Groups whose last delivery was truncated. While there is one, more alerts may fire than are counted. */
   readonly truncatedGroups?: readonly string[];
+  /** The other namespaces in which its diagnoses found a cause. */
+  readonly otherNamespaces?: readonly string[];
   readonly impact: string | null;
   readonly cause: string | null;
   /** The newest request of its channel. */

@@ -107,7 +107,9 @@ function diagnosed(
   answer: Message,
   { isOwn, more }: { readonly isOwn: boolean; readonly more: readonly Message[] },
 ): IncidentStep {
-  const { cause: found = null, since = null, symptoms = [] } = answer.gist ?? {};
+  const { cause: found = null, since = null, symptoms = [], namespaces = [] } = answer.gist ?? {};
+  const own = incident.service?.namespace ?? null;
+  const others = own === null ? [] : namespaces.filter((one) => one !== own);
   // What is wrong somewhere in a whole namespace or cluster need not be this incident.
   // An alert that fires is no cause of itself.
   const cause = isOwn && !/^Alert .+ fires/.test(found ?? "") ? found : null;
@@ -115,6 +117,7 @@ function diagnosed(
     incident: {
       ...withStart(incident, cause === null ? null : since),
       cause: cause === null ? null : oneLine(cause, 300),
+      ...(others.length > 0 && { otherNamespaces: [...new Set([...(incident.otherNamespaces ?? []), ...others])] }),
       impact: symptoms.length === 0 ? incident.impact : oneLine(symptoms.join("; "), 300),
     },
     happened: [{ kind: "evidence", text: `Diagnosis: ${answer.summary}`, pictures: picturesOf(answer) }],

@@ -20,8 +20,9 @@ export function readableIncidents(
   { incidents, incidentReports }: IncidentPorts,
   person: Person,
 ): IncidentPorts {
-  const isDenied = ({ service }: Incident): boolean => {
-    const places = placesOf(deps.clusters, scopeOf(service));
+  const isDenied = ({ service, otherNamespaces = [] }: Incident): boolean => {
+    const others = otherNamespaces.map((namespace) => service && { ...service, namespace });
+    const places = [service, ...others].flatMap((one) => placesOf(deps.clusters, scopeOf(one)));
     const reads = ["diagnose", "logs"].map((verb) => ({ verb, args: {}, places }));
     return deniedRead(deps, person, reads) !== null;
   };

@@ -7,7 +7,7 @@ import type { Check, SuggestedFix, Verdict } from "../../../core/verbs/check.ts"
 import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
 import { runDiagnosis } from "../../cluster/diagnose.ts";
 import { commandOf, formatTarget } from "../../diagnose/gather/command.ts";
-import { withoutDeniedLogs } from "../../diagnose/gather/without-logs.ts";
+import { withinPolicy } from "../../diagnose/gather/within-policy.ts";
 import { keyOf, type Named } from "../../diagnose/named.ts";
 import type { Ranked } from "../../diagnose/rank.ts";
 import { shortName } from "../findings/fixes.ts";
@@ -19,7 +19,7 @@ export const health: Check = {
     const denied = ports.checks.denies("diagnose", [scope]) ?? ports.checks.denies("status", [scope]);
     if (denied !== null) return [{ unchecked: denied }];
     const { name } = cluster.info;
-    const clusters = await withoutDeniedLogs(ports, scope, person);
+    const clusters = await withinPolicy(ports, scope, person);
     const seen = await runDiagnosis({ clusters, clock: ports.clock, systems: noSystems }, scope, person.zone);
     if (isRefusal(seen)) return [{ unchecked: seen.message }];
     const overview = await cluster.lookOver(
