@@ -11,8 +11,8 @@ export interface FileServer {
   readonly url: string;
   readonly ca: string;
   readonly caFile: string;
-  /** By path. A URL is a redirect. */
-  readonly files: Map<string, string | Buffer | URL>;
+  /** By path. A URL is a redirect, and a realm is the token service of a 401. */
+  readonly files: Map<string, string | Buffer | URL | { readonly realm: string }>;
   /** The Authorization header of each call, or "". */
   readonly credentials: readonly string[];
 }
@@ -27,6 +27,8 @@ export async function serveFiles(t: Teardown): Promise<FileServer> {
     credentials.push(headers.authorization ?? "");
     const file = files.get(url);
     if (file instanceof URL) response.writeHead(307, { location: file.href }).end();
+    else if (typeof file === "object" && "realm" in file)
+      response.writeHead(401, { "www-authenticate": `Bearer realm="${file.realm}"` }).end();
     else response.writeHead(file === undefined ? 404 : 200).end(file);
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));

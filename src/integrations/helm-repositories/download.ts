@@ -13,8 +13,11 @@ export async function download(api: JsonApi, address: URL, ask: FileRequest): Pr
   let url = address;
   for (let step = 0; step <= maxRedirects; step += 1) {
     if (!isSafeFrom(api, url)) return api.unreachable("it names an address that does not begin with https");
-    const answer = await api.file(url, url.origin === api.base.origin ? ask : { ...ask, as: "nobody" });
-    if (isRefusal(answer) || answer.location === null) return answer;
+    const isOwn = url.origin === api.base.origin;
+    const answer = await api.file(url, isOwn ? ask : { ...ask, as: "nobody" });
+    if (isRefusal(answer)) return answer;
+    // A challenge names a token service, which gets the credential.
+    if (answer.location === null) return isOwn ? answer : { ...answer, challenge: "" };
     const next = URL.parse(answer.location, url.href);
     if (next === null) break;
     url = next;

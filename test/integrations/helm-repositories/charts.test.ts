@@ -6,7 +6,9 @@ import { after, test } from "node:test";
 import { stringify } from "yaml";
 import { partsNeedingApproval } from "../../../src/config/approved-sections.ts";
 import { chartRepositoriesFor } from "../../../src/core/ports/chart-system.ts";
+import type { ReleaseChange } from "../../../src/core/records/helm.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
+import { reachOf, type StepInvoked } from "../../../src/features/runbooks/plan-step.ts";
 import { entryIn } from "../../../src/integrations/helm-repositories/index-entry.ts";
 import { sections } from "../../../src/integrations/index.ts";
 import { chartsFor, pinnedChart } from "../../../src/integrations/kubernetes/helm/chart-source.ts";
@@ -87,6 +89,17 @@ test("Guarantee (delivery): Helm runs only the archive whose digest was approved
   assert.match(await chosen([publish("wrong", archive("a"), { digest: "0".repeat(64) })]), /does not have the digest/);
 });
 
+test("Guarantee (delivery): The approval of a run covers only the archive that a step's --version meant then", async () => {
+  const reach = (args: object, digest: string) => {
+    const step = { invoked: { targets: {}, invocation: { args } }, ports: { clusters: new Map() } };
+    const change = { kind: "release", name: "shop", chart: { ...metadata, repository: "ours", digest } };
+    return reachOf(step as unknown as StepInvoked, [change as ReleaseChange]);
+  };
+  const [version, values] = [{ version: "1.0.0" }, { set: "replicas=3" }];
+  assert.notDeepEqual(await reach(version, "sha256:a"), await reach(version, "sha256:b"));
+  assert.deepEqual(await reach(values, "sha256:a"), await reach(values, "sha256:b"));
+});
+
 test("Guarantee (secrets): A chart repository's credential is not sent to the host that its index or a redirect names", async () => {
   const auth = { basic: { user: "bot", passwordEnv: "PASSWORD" } };
   storage.files.set("/shop.tgz", archive("a"));
@@ -106,6 +119,22 @@ test("Guarantee (secrets): A chart repository's credential is not sent to the ho
   assert.match(await chosen([moved]), /does not begin with https/);
   server.files.set("/moved/shop.tgz", new URL(`${server.url}/moved/shop.tgz`));
   assert.match(await chosen([moved]), /redirects lead nowhere/);
+});
+
+test("Guarantee (secrets): Only the configured registry can name the token service that gets its credential", async () => {
+  const auth = { basic: { user: "bot", passwordEnv: "PASSWORD" } };
+  const registry = { url: `${server.url.replace("https", "oci")}/charts`, caFile, allowPrivateNetwork: true, auth };
+  const [manifest, realm] = ["/v2/charts/shop/manifests/1.0.0", `${storage.url}/token`];
+  const sentToStorage = async () => {
+    const before = storage.credentials.length;
+    await chosen([registry]);
+    return storage.credentials.slice(before).filter((one) => one !== "");
+  };
+  server.files.set(manifest, { realm });
+  assert.deepEqual(await sentToStorage(), [`Basic ${btoa("bot:open-sesame")}`]);
+  server.files.set(manifest, new URL(`${storage.url}/manifest`));
+  storage.files.set("/manifest", { realm });
+  assert.deepEqual(await sentToStorage(), []);
 });
 
 test("Guarantee (input): A chart that is too large, or whose schemas refer to other files at any depth, never reaches Helm", async () => {
