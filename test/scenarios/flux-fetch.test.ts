@@ -21,6 +21,7 @@ const copy = (value: unknown) => JSON.parse(JSON.stringify(value));
 const rules = [
   { name: "ledger", when: { verbs: "sync", namespaces: "billing" }, deny: "Only finance deploys there." },
   { name: "store", when: { verbs: "sync", namespaces: "store" }, approvals: { count: 3, from: "platform" } },
+  { name: "payroll", when: { verbs: "sync", args: { target: "*/payroll" } }, deny: "Payroll is synced by hand." },
 ];
 
 test("the fetch of a Flux source on one bot", async (t) => {
@@ -38,9 +39,10 @@ test("the fetch of a Flux source on one bot", async (t) => {
   for (const object of [
     ...definitions,
     ...fluxSurroundings,
-    ...["own", "finance", "shared"].map((name) => fluxObject("GitRepository", `flux-system/${name}`, { url })),
+    ...["own", "finance", "shared", "staff"].map((name) => fluxObject("GitRepository", `flux-system/${name}`, { url })),
     app("blog", "own", "teams"),
     ...[app("reports", "finance", "teams"), app("ledger", "finance", "billing")],
+    ...[app("rota", "staff", "teams"), app("payroll", "staff", "teams")],
     ...[app("wiki", "shared", "teams"), app("cart", "shared", "store")],
   ])
     objects.put(copy(object));
@@ -86,6 +88,7 @@ test("the fetch of a Flux source on one bot", async (t) => {
     async () => {
       const dryRun = (command: string) => sendCommand(testEnv, ana, `sync teams/${command} --dry-run`);
       assert.match(await dryRun("reports"), /The source is not fetched.*Only finance deploys there/s);
+      assert.match(await dryRun("rota"), /The source is not fetched.*Payroll is synced by hand/s);
       assert.match(await dryRun("wiki"), /3 approvals/);
       assert.doesNotMatch(await dryRun("wiki --no-fetch"), /3 approvals|s3cr3t/);
       assert.doesNotMatch(await dryRun("blog"), /s3cr3t/);

@@ -1,10 +1,14 @@
 // Plans the fetch of a Flux app's source, as `flux reconcile --with-source` does it, or says why there is none.
 
 import { boundTo, mergePatch, patchOf } from "../../../changes/drafts/change.ts";
+import { placesOfChange } from "../../../changes/object-places.ts";
 import { at, type JsonObject, textAt } from "../../../core/json/json.ts";
 import { appKinds, type Deployed, maxApps } from "../../../core/kube/gitops-app.ts";
+import { exactName } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { SameAs } from "../../../core/records/helm.ts";
 import type { ObjectChange } from "../../../core/records/object-change.ts";
+import type { Invocation } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AccessRule } from "../../../core/verbs/action.ts";
 import { isName } from "../../../kubernetes/gitops/claimed-owners.ts";
@@ -37,6 +41,8 @@ export interface Fetch {
   readonly changes: readonly ObjectChange[];
   /** The other apps that deploy what is fetched, and those below them. */
   readonly others: Children;
+  /** The syncs of those, for rules that name an app by the argument `target`. */
+  readonly sameAs: readonly Invocation[];
 }
 
 /** With more apps the policy is asked about their namespaces instead. */
@@ -53,7 +59,21 @@ export async function planFetch(cluster: Cluster, app: Live, token: string): Pro
   const others = await readOthers(cluster, app, sources);
   if (isRefusal(others)) return others;
   const deploys = [...placesOfApps(others.apps), ...deployedThrough(others)];
-  return { changes: changes.map((change, index) => (index === 0 ? { ...change, deploys } : change)), others };
+  const ofUnread = others.unread.length > 0 ? [{ verb: "sync", args: {} }] : [];
+  return {
+    changes: changes.map((change, index) => (index === 0 ? { ...change, deploys } : change)),
+    others,
+    sameAs: [...others.apps.map((other) => asSync(other, app, cluster.info.environment)), ...ofUnread],
+  };
+}
+
+function asSync(other: JsonObject, { ref }: Live, environment: string): SameAs {
+  const { kind, namespace, name } = fluxNameOf(other);
+  const known = kind === "HelmRelease" ? appKinds.helmRelease : appKinds.kustomization;
+  const object = { ...ref, kind: { ...ref.kind, ...known, kind, singular: kind.toLowerCase() }, namespace, name };
+  const deploys = deployedThrough({ apps: [other], unread: [] });
+  const places = placesOfChange({ object, operation: "update", before: other, after: other, deploys }, environment);
+  return { verb: "sync", args: { target: exactName(object) }, places };
 }
 
 function fetchOf(source: Live, token: string): ObjectChange {

@@ -72,7 +72,7 @@ export function fluxDraft(
       ...(dependencies.length === 0 ? [] : [`Flux first waits for ${safeLine(dependencies.join(", "))}.`]),
     ],
     notes: [deploysNote(app)],
-    alsoDecidedAs: asApply(app),
+    alsoDecidedAs: [asApply(app), ...("changes" in fetch ? fetch.sameAs : [])],
   });
 }
 
