@@ -35,7 +35,7 @@ export async function recordedRefusal(
     reads.note(refused.person, parsed.action.name, refused.input.origin.channelId, "refused");
     return refusal(said);
   }
-  const command = commandText(parsed.action, parsed.typed);
+  const command = recordedCommand(parsed, said, question !== undefined);
   const asked = question === undefined ? {} : { question: recordedQuestion(question) };
   const privacy = await privacyOf(deps, parsed, refused.input.origin.channelId);
   const details = { command, refusal: said.code, says: said.message, userId: refused.userId, ...asked, ...privacy };
@@ -51,4 +51,11 @@ export async function recordedRefusal(
     if (!gated || (await isFirst(tx, `gated:${gated}`, deps.clock))) await appendAudit(tx, event, deps.channels.audit);
   });
   return refusal(said);
+}
+
+/** A verb may know a credential that the audit log's own redaction does not. */
+function recordedCommand({ action, typed }: Parsed, { code }: Refusal, isPlanned: boolean): string {
+  if (code === "contains-credential") return action.name;
+  const hidden = Object.entries(typed).map(([key, text]) => [key, action.params[key]?.hide?.(text) ?? text]);
+  return commandText(action, isPlanned ? typed : Object.fromEntries(hidden));
 }

@@ -5,13 +5,14 @@ import { releaseIn } from "../../core/records/helm.ts";
 import type { Draft, Invocation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { flagOf, listFlagOf } from "../../core/verbs/params.ts";
+import { flagOf, listFlagOf, type Param } from "../../core/verbs/params.ts";
 import { assignedValues } from "../../kubernetes/helm-values.ts";
 import { chartHighlights, chartRisks, readVersion } from "./releases/chart-version.ts";
 import { checkDeployed, findChangeable, helmAccess, planRelease } from "./releases/plan.ts";
 import { releaseParams } from "./releases/release.ts";
 import {
   checkNoCredential,
+  hideUnchecked,
   mergeSettings,
   readSet,
   readSetString,
@@ -20,6 +21,11 @@ import {
 } from "./releases/set-values.ts";
 
 const verb = "helm upgrade";
+
+const valuesFlag = (summary: string, read: typeof readSet): Param<readonly Setting[] | undefined> => ({
+  ...listFlagOf({ usage: "KEY=VALUE", summary }, read),
+  hide: hideUnchecked,
+});
 
 export const helmUpgrade = defineChange({
   name: verb,
@@ -37,8 +43,8 @@ export const helmUpgrade = defineChange({
   ],
   params: {
     ...releaseParams,
-    set: listFlagOf({ usage: "KEY=VALUE", summary: "the values, with commas between" }, readSet),
-    setString: listFlagOf({ usage: "KEY=VALUE", summary: "values that stay text, such as 123 or true" }, readSetString),
+    set: valuesFlag("the values, with commas between", readSet),
+    setString: valuesFlag("values that stay text, such as 123 or true", readSetString),
     version: flagOf({ usage: "VERSION", summary: "another version of the chart, from its repository" }, readVersion),
   },
   needs: ["clusters", "manifests", "systems"],

@@ -34,6 +34,8 @@ export interface Param<T> {
   readonly bare?: RegExp;
   /** For a flag: its value is a list with commas between, so repeating it adds to the list. */
   readonly isList?: true;
+  /** Hides what may be a credential, for the record of a command that was refused before its plan could tell. */
+  readonly hide?: (text: string) => string;
   /** For `--cluster` and `--namespace`: the channel does not fill it in. */
   readonly isTypedOnly?: true;
   /** For targets: which kinds the verb works on. */

@@ -96,6 +96,23 @@ export function checkNoCredential(stored: JsonObject, settings: readonly Setting
   );
 }
 
+/** An item of a list, and a `value`, may be a credential by what stands beside it in another flag or in the release. */
+export function hideUnchecked(text: string): string {
+  const pairs = pairsIn(text);
+  if ("problem" in pairs) return "[redacted]";
+  const shown = pairs.map((pair) => {
+    const { path, value } = pair;
+    const setting = settingOf("--set", pair);
+    const standsAlone =
+      typeof value === "string" &&
+      path.every((step) => typeof step === "string" && !/^(?:values?|default)$/.test(step));
+    return standsAlone && checkNoCredential({}, [setting]) === null
+      ? setting.text
+      : `${formatValuePath(path)}=[redacted]`;
+  });
+  return shown.join(",");
+}
+
 interface Merged {
   readonly assignments: readonly Assignment[];
   readonly applied: readonly Setting[];
