@@ -55,10 +55,11 @@ export const sync = defineChange({
     if (isRefusal(fetch)) return fetch;
     const maySuspend = windows !== null && (to ?? length) !== undefined;
     const suspendable = maySuspend ? await readSuspendable(cluster, app, await pastChanges.held()) : null;
-    return { app: { ...app, suspendable, past: await pastChanges.of(fullName(app.ref)) }, windows, fetch };
+    const past = await pastChanges.of(fullName(app.ref));
+    return { app: { ...app, suspendable, past }, windows, fetch, environment: cluster.info.environment };
   },
-  decide: ({ app, windows, fetch }, args, commandContext) => {
-    if (args.terminate) return checkTerminable(app, args) ?? terminationDraft(app, commandContext);
+  decide: ({ app, windows, fetch, environment }, args, commandContext) => {
+    if (args.terminate) return checkTerminable(app, args) ?? terminationDraft(app, environment, commandContext);
     if (windows !== null)
       return (
         checkSyncedSince(app, args.to, commandContext) ??

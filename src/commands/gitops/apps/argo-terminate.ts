@@ -1,13 +1,16 @@
 // Plans the end of the sync that an Argo CD application is running, as `argocd app terminate-op` does.
 
 import { draft } from "../../../changes/drafts/change.ts";
-import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
-import { fullName } from "../../../core/kube/kube.ts";
+import { placeOf } from "../../../changes/object-places.ts";
+import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { exactName, fullName } from "../../../core/kube/kube.ts";
+import type { SameAs } from "../../../core/records/helm.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { appTitle, isArgo, safeLine, shortRevision } from "../../../kubernetes/gitops/app.ts";
 import { revisionOf } from "../../../kubernetes/gitops/argo-history.ts";
+import { isRemote } from "../../../kubernetes/gitops/deployed.ts";
 import { isRunning, nextStopStep, terminating } from "../../../kubernetes/gitops/operation.ts";
 import { argoTermination } from "../../../kubernetes/judges/argo-termination.ts";
 import { type App, appPatch, asApply, formatApp } from "./app-change.ts";
@@ -25,7 +28,11 @@ export function checkTerminable({ object, ref }: App, more: { to: unknown; for: 
   return refuse("bad-argument", says, `First type \`/ops sync ${name} --terminate\``);
 }
 
-export function terminationDraft(app: App, { requestedAt, isAhead }: CommandContext): Draft | Refusal {
+export function terminationDraft(
+  app: App,
+  environment: string,
+  { requestedAt, isAhead }: CommandContext,
+): Draft | Refusal {
   const { object, ref } = app;
   const step = nextStopStep(object, null, requestedAt);
   if (!("patch" in step) && isAhead !== true)
@@ -38,6 +45,8 @@ export function terminationDraft(app: App, { requestedAt, isAhead }: CommandCont
   const startedAt = textAt(state, "startedAt");
   const operation = mapAt(object.operation ?? state.operation);
   const revision = safeLine(shortRevision(revisionOf(operation.sync)));
+  const hooks = listAt(state, "syncResult", "resources").filter(isRunningHook);
+  const named = safeLine(hooks.map((hook) => `${textAt(hook, "kind")} ${textAt(hook, "name")}`).join(", "));
   return draft({
     title: `Terminate the sync of ${formatApp(app)}${revision && ` to ${revision}`}`,
     // The approval is for this sync, and not for one that starts while the request waits.
@@ -51,10 +60,27 @@ export function terminationDraft(app: App, { requestedAt, isAhead }: CommandCont
     undo: { kind: "none", because: "sync it again." },
     highlights: [
       formatStart(operation, state),
-      "Its running hooks are deleted. What it has applied stays, and the rest is not applied.",
+      `Its running hooks are deleted${named && `: ${named}`}. What it has applied stays, and the rest is not applied.`,
     ],
-    alsoDecidedAs: asApply(app),
+    alsoDecidedAs: [asApply(app), ...hooks.map((hook) => asDelete(hook, app, environment))],
   });
+}
+
+/** Argo CD also gives a `hookPhase` to objects that are no hooks. */
+const isRunningHook = (result: Json): boolean =>
+  textAt(result, "hookType") !== "" && textAt(result, "hookPhase") === "Running";
+
+/** Such a hook may be somebody's migration. The kinds that run, such as Job, Pod and Workflow, have regular plurals. */
+function asDelete(hook: Json, { object, ref }: App, environment: string): SameAs {
+  const singular = textAt(hook, "kind").toLowerCase();
+  const kind = { ...ref.kind, group: textAt(hook, "group"), singular, resource: `${singular}s` };
+  const deleted = { ...ref, kind, namespace: textAt(hook, "namespace") || null, name: textAt(hook, "name") };
+  const where = isRemote(object) ? { cluster: "", environment: "" } : { environment };
+  return {
+    verb: "delete",
+    args: { target: exactName(deleted) },
+    places: [{ ...placeOf(deleted), ...where, operation: "delete", labels: {}, labelsKnown: false }],
+  };
 }
 
 function formatStart(operation: JsonObject, state: JsonObject): string {
