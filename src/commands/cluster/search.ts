@@ -59,7 +59,7 @@ export const search = defineRead({
     }),
     since: flagOf(since, withExample("search timeout checkout --since 2h", readSince)),
     level: flagOf(level, (typed) => {
-      const found = logLevels.find((one) => one === typed.toLowerCase());
+      const found = logLevels.find((one) => one === typed.toLowerCase().replace(/^warning$/, "warn"));
       return found ?? refuse("bad-argument", `There is no level “${typed}”.`, `Levels are ${logLevels.join(", ")}.`);
     }),
     system: flag({ usage: "NAME", summary: "ask this log system, where there are several" }),

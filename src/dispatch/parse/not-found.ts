@@ -63,7 +63,8 @@ export function ambiguous(wanted: TargetQuery, what: string, found: readonly Obj
 }
 
 /** As people type them: `cronjobs`, not `cronjobs.batch`. */
-const kindsOf = ({ spec }: TargetQuery): string => spec.kinds.map(withoutGroup).join(", ");
+const kindsOf = ({ spec }: TargetQuery): string =>
+  [...new Set([...spec.kinds, ...(takesRollouts(spec) ? [rolloutResource] : [])])].map(withoutGroup).join(", ");
 
 const withoutGroup = (resource: string): string => resource.split(".")[0] ?? resource;
 

@@ -1,5 +1,6 @@
 // `alerts`: lists the firing alerts, most severe and newest first, in few enough lines for a phone.
-import { formatServer } from "../../core/config/cluster-scope.ts";
+import { alertSubject } from "../../core/alerts/subject.ts";
+import { type ClusterScope, clusterOfLabels, formatServer } from "../../core/config/cluster-scope.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { optionalAsTyped } from "../../core/verbs/params.ts";
 import { isElsewhere, isNarrowed } from "./clusters.ts";
@@ -14,25 +15,40 @@ export const alerts = system.read({
   shows: [],
   summary: "Alerts that are firing, the worst first",
   examples: ["alerts", "alerts checkout", "alerts severity=critical namespace=shop"],
-  params: { which: optionalAsTyped({ usage: "TEXT", summary: "a word of the alert, or matchers: severity=critical" }) },
+  params: {
+    which: optionalAsTyped({ usage: "TEXT", summary: "a word of the alert, a target, or matchers: severity=critical" }),
+  },
   observe: async (alertmanager, { which = "" }) => {
     const matchers = which.includes("=") || which.includes("!~") ? readMatchers(which) : ([] as readonly Matcher[]);
     if (isRefusal(matchers)) return matchers;
     const found = await alertmanager.alerts(matchers);
     if (isRefusal(found)) return found;
     const { view } = alertmanager;
-    const fitting = matchers.length > 0 ? found : found.filter((alert) => hasText(alert, which));
-    if (!isNarrowed(view, matchers)) return { shown: fitting, elsewhere: [], view: { ...view, matcher: null } };
+    const { fitting = [], others = [] } = Object.groupBy(found, (alert) =>
+      matchers.length > 0 || hasText(alert, which) || isAbout(alert, which, view.scope) ? "fitting" : "others",
+    );
+    if (!isNarrowed(view, matchers)) return { shown: fitting, elsewhere: [], others, view: { ...view, matcher: null } };
     const { shown = [], elsewhere = [] } = Object.groupBy(fitting, (one) =>
       isElsewhere(view, one) ? "elsewhere" : "shown",
     );
-    return { shown, elsewhere, view };
+    return { shown, elsewhere, others: others.filter((one) => !isElsewhere(view, one)), view };
   },
-  answer: ({ shown, elsewhere, view }, { which = "" }, { title }) =>
-    alertsMessage(shown, { which, on: { title: formatServer(title, view) }, scope: view.scope, elsewhere }),
+  answer: ({ shown, elsewhere, others, view }, { which = "" }, { title }) =>
+    alertsMessage(shown, { which, on: { title: formatServer(title, view) }, scope: view.scope, elsewhere, others }),
 });
 
 function hasText({ labels, annotations }: Alert, text: string): boolean {
   const wanted = text.trim().toLowerCase();
   return [...Object.values(labels), ...Object.values(annotations)].some((one) => one.toLowerCase().includes(wanted));
 }
+
+/** Other verbs take `production:shop/deploy/checkout` and `-n shop`, so people type those here too. */
+function isAbout({ labels }: Alert, target: string, scope: ClusterScope): boolean {
+  const { object, namespace, workload } = alertSubject(labels);
+  const names = [clusterOfLabels([scope], labels), namespace, workload, object?.name, object?.kind.toLowerCase()];
+  const words = target.toLowerCase().split(/[\s:/]+/);
+  const wanted = words.filter((word) => !fillers.test(word));
+  return wanted.length > 0 && wanted.every((word) => names.includes(word));
+}
+
+const fillers = /^(|-n|--namespace|ns|namespace|deploy|deployments?|sts|statefulsets?|ds|daemonsets?|ro|rollouts?)$/;

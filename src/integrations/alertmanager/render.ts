@@ -38,9 +38,11 @@ export interface AlertsView {
   readonly scope: ClusterScope;
   /** The alerts of clusters other than the requested one. */
   readonly elsewhere: readonly Alert[];
+  /** The alerts that the typed word left out. */
+  readonly others: readonly Alert[];
 }
 
-export function alertsMessage(found: readonly Alert[], { which, on, scope, elsewhere }: AlertsView): Message {
+export function alertsMessage(found: readonly Alert[], { which, on, scope, elsewhere, others }: AlertsView): Message {
   const { active = [], harmless = [] } = Object.groupBy(
     found.filter(({ state }) => state === "active").toSorted((a, b) => rank(b) - rank(a) || b.since - a.since),
     (one) => (which === "" && reportsNoTrouble(firedAlert(one, [scope])) ? "harmless" : "active"),
@@ -50,6 +52,16 @@ export function alertsMessage(found: readonly Alert[], { which, on, scope, elsew
   const folded = [hidden, formatHarmless(harmless), ...formatElsewhere(elsewhere, scope)]
     .filter((text) => text !== "")
     .map((text): Piece => ({ kind: "small", text: [text] }));
+  const { length: unmatched } = others.filter((one) => isTrouble(one, scope));
+  // A word that is spelled differently in the alerts must not read as an all-clear.
+  if (active.length === 0 && unmatched > 0) {
+    const rest = `${counted(unmatched, "other is", "others are")} firing on ${on.title}.`;
+    return message(`No alert matches, and ${rest}`, [
+      { kind: "text", icon: "info", text: ["No alert matches ", code(which), `, and ${rest}`] },
+      { kind: "small", text: ["To see all, type the command without ", code(which), "."] },
+      ...folded,
+    ]);
+  }
   if (active.length === 0)
     return message(`No alert is firing on ${on.title}.`, [
       { kind: "text", icon: "ok", text: [`No alert is firing on ${on.title}`, ...isFor, "."] },
@@ -75,9 +87,12 @@ function formatHarmless(alerts: readonly Alert[]): string {
   return names.length === 0 ? "" : `Not shown, since they report no trouble: ${oneLine(names.join(", "), 200)}.`;
 }
 
+const isTrouble = (alert: Alert, scope: ClusterScope): boolean =>
+  alert.state === "active" && !reportsNoTrouble(firedAlert(alert, [scope]));
+
 /** They are counted, so that a quiet cluster is not taken for an all-clear. */
 function formatElsewhere(alerts: readonly Alert[], scope: ClusterScope): readonly string[] {
-  const active = alerts.filter((one) => one.state === "active" && !reportsNoTrouble(firedAlert(one, [scope])));
+  const active = alerts.filter((one) => isTrouble(one, scope));
   return [...Map.groupBy(active, ({ labels }) => String(clusterOfLabels([scope], labels)))].map(
     ([cluster, { length }]) =>
       `Not shown: ${length} firing on ${cluster}. To see ${length === 1 ? "it" : "them"}: /ops alerts ${scope.clusters.includes(cluster) ? `--cluster ${cluster}` : `${scope.label}=~.+`}`,
