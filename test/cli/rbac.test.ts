@@ -65,7 +65,7 @@ test("with constrained impersonation the bot acts in people's names for their re
       "impersonate-on:user-info:create pods/eviction",
       "impersonate-on:user-info:patch services",
       "impersonate-on:user-info:patch daemonsets,deployments,deployments/scale,statefulsets,statefulsets/scale",
-      "impersonate-on:user-info:patch applications,rollouts,rollouts/status",
+      "impersonate-on:user-info:patch applications,applicationsets,rollouts,rollouts/status",
       "impersonate-on:user-info:patch cronjobs",
       "impersonate-on:user-info:create jobs",
       "impersonate-on:user-info:patch certificates,certificates/status",

@@ -125,6 +125,8 @@ export function systemContract(system: AnySystem): void {
       test(`${system.title}, ${what}: ${name} is a refusal that names the server and no secret`, async (t) => {
         const { api, instance } = await openedOn(t, system);
         api.failNext("GET", trouble);
+        // Where the engine's lists fail, it asks for the one query.
+        if (what === "kill query") api.failNext("GET", trouble);
         const said = refused(await ask(instance));
         assert.match(said, says);
         assert.ok(said.toLowerCase().includes(system.title.toLowerCase()), said);

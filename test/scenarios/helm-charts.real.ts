@@ -124,7 +124,7 @@ test("upgrades of a chart with subcharts", async (t) => {
     await publish(storeChart("1.1.0"));
     const card = await requestChange(place, ana, upgrade("shop --version 1.1.0"));
     // It renders the same, so only the digest tells.
-    await publish({ ...storeChart("1.1.0"), "README.md": "Another archive." });
+    await publish({ ...storeChart("1.1.0"), "CHANGES.txt": "Another archive." });
     await approve(place, ben, card);
     assert.match(
       await waitForCardText(place, card, ended),

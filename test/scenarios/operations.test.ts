@@ -183,8 +183,9 @@ test("Slack that takes no messages is said in status, and once it takes them tol
     while (!testEnv.faults.some((one) => /not sent yet.*"C0GENERAL"/.test(one))) await longPause();
   };
   await withFastTime(clock, isNews());
+  const { length: earlier } = slack.ephemerals(ana);
   await slack.as(ana).command("#payments", "/ops", "status");
-  const said = await slack.waitUntil(() => slack.ephemerals(ana).at(-1), "an answer to status");
+  const said = await slack.waitUntil(() => slack.ephemerals(ana)[earlier], "an answer to status");
   assert.match(JSON.stringify(said.blocks), /Sending to Slack.{1,80} is late since.*Cards and answers are late/);
   slack.clearFaults();
   const about = (word: string) =>

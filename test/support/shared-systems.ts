@@ -77,7 +77,7 @@ export async function labelledStory(t: TestContext, testEnv: SharedEnv): Promise
     "Guarantee (clusters): A diagnosis never uses an alert from another or an unknown cluster as evidence",
     async () => {
       const cart = await says("diagnose production:shop/cart --why");
-      assert.match(cart, /cart looks well/);
+      assert.match(cart, /cart shows nothing wrong, but not all was read/);
       assert.doesNotMatch(cart, /CartErrors/);
       assert.match(cart, /CartOfNobody is left out: its cluster is unknown\. It has no label cluster/);
       assert.match(cart, /CartOfStrangers is left out.*cluster="edge-7".*clusterAliases/);

@@ -28,9 +28,9 @@ const rule = (group: string, resources: readonly string[], verbs: readonly strin
   verbs,
 });
 
-/** Without ConfigMaps and Certificates the bot works, and says what it can't see. */
+/** Without ConfigMaps, Certificates and Rollouts the bot works, and says what it can't see. */
 const watched = accessesOf(cacheRules({ watchesSecrets: false }), null).filter(
-  ({ resource }) => resource !== "configmaps" && resource !== "certificates",
+  ({ resource }) => !["configmaps", "certificates", "rollouts"].includes(resource),
 );
 
 /** Rights that an impersonating bot does not need, and that would help a thief of its token. */
