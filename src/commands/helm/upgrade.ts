@@ -89,11 +89,14 @@ export const helmUpgrade = defineChange({
     });
     if (isRefusal(planned)) return planned;
     const overridden = values.overridden.map(({ flag, text }) => `${flag} ${text} is overridden by another value.`);
+    // Helm accepts any key, so a misspelled one changes nothing and says nothing.
+    const isUnused = all.length > 0 && releaseIn(planned.changes)?.objects.length === 0;
+    const unused = isUnused ? ["These values change no object of the release. Check how their keys are spelled."] : [];
     return {
       ...planned,
       ...questionsOf(planned, args, { all, setString }),
       risks: [...chartRisks(current, next), ...planned.risks],
-      highlights: [...overridden, ...chartHighlights(next)],
+      highlights: [...overridden, ...unused, ...chartHighlights(next)],
     };
   },
   decide: (planned) => planned,
