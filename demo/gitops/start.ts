@@ -3,16 +3,23 @@ import { join } from "node:path";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import type { SampleCluster } from "../cluster/cluster.ts";
 import { argoRound } from "./argo-cd.ts";
-import { openGitOpsContext } from "./context.ts";
+import { type GitOpsContext, openGitOpsContext } from "./context.ts";
 import { fluxRound } from "./flux.ts";
 import { appsNamespace, definitions, repository, sampleApps, surroundings } from "./seed.ts";
 
 /** Enough for the sample apps to reach their last commit. */
 const firstRounds = 6;
+const sourceDefinition = "gitrepositories.source.toolkit.fluxcd.io";
 
 export async function startControllers(kubeconfig: string, everyMs: number, failed: (error: unknown) => void) {
   const world = await openGitOpsContext(kubeconfig, repository);
-  const round = () => Promise.all([argoRound(world, appsNamespace), fluxRound(world, appsNamespace)]).catch(failed);
+  const argo = { namespace: appsNamespace, repository };
+  const round = () => Promise.all([argoRound(world, argo), fluxRound(world, appsNamespace)]).catch(failed);
+  return startRounds(world, round, everyMs);
+}
+
+/** Closes the context when it is stopped. */
+export async function startRounds(world: GitOpsContext, round: () => Promise<unknown>, everyMs: number) {
   for (let count = 0; count < firstRounds; count += 1) await round();
   const stopping = new AbortController();
   const running = (async () => {
@@ -34,6 +41,10 @@ export async function startControllers(kubeconfig: string, everyMs: number, fail
 export function seedApps(sample: SampleCluster, directory: string): string {
   if (sample.objects.get({ kind: "Namespace", name: appsNamespace }) === undefined)
     for (const object of [...definitions, ...surroundings, ...sampleApps]) sample.objects.put(object);
+  // A demo that an earlier release stored has no source for its Flux app.
+  if (sample.objects.get({ kind: "CustomResourceDefinition", name: sourceDefinition }) === undefined)
+    for (const object of [...definitions, ...sampleApps.filter(({ kind }) => kind === "GitRepository")])
+      sample.objects.put(object);
   const file = join(directory, "gitops.kubeconfig");
   sample.kubeconfig("admin", file);
   return file;

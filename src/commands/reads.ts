@@ -1,6 +1,8 @@
 // Lists what each verb reads in a cluster. A bot that impersonates nobody needs these rights itself.
 
 import type { AnyAction } from "../core/verbs/action.ts";
+import type { TargetSpec } from "../core/verbs/params.ts";
+import { rolloutResource, takesRollouts } from "../kubernetes/argo-rollout.ts";
 
 /** `RESOURCE[.GROUP][/SUBRESOURCE]`, such as `deployments.apps/scale`. */
 type Resource = string;
@@ -67,9 +69,14 @@ const diagnosed = [
   ...rollouts,
   ...spark,
   ...secretSources,
-  ...apps,
+  ...owners,
   ...usage,
   log,
+  "scaledobjects.keda.sh",
+  ...["virtualservices", "destinationrules"].map((one) => `${one}.networking.istio.io`),
+  "verticalpodautoscalers.autoscaling.k8s.io",
+  ...["gateways", "httproutes", "grpcroutes"].map((one) => `${one}.gateway.networking.k8s.io`),
+  "persistentvolumes",
   "storageclasses.storage.k8s.io",
   "ingressclasses.networking.k8s.io",
   "mutatingwebhookconfigurations.admissionregistration.k8s.io",
@@ -80,7 +87,7 @@ const diagnosed = [
 
 /** What a verb reads besides its targets, the kinds that it shows and those that it writes. */
 const further: Readonly<Record<string, readonly Resource[]>> = {
-  status: rollouts,
+  status: [...rollouts, ...jobs, ...spark],
   diagnose: diagnosed,
   get: usual,
   describe: usual,
@@ -107,7 +114,7 @@ const further: Readonly<Record<string, readonly Resource[]>> = {
   canary: mesh,
   backups,
   backup: backups,
-  checks: [...usual, ...backups, ...roles, ...secretSources, ...usage, ...apps, ...rollouts, ...spark, log],
+  checks: [...diagnosed, ...backups, ...roles],
   versions: [...rollouts, ...jobs],
   "helm status": rollouts,
   "access review start": roles,
@@ -144,6 +151,9 @@ export const isHelmVerb = ({ name }: AnyAction): boolean => name.startsWith("hel
 export const readsListed = ({ name, access = [] }: AnyAction): boolean =>
   ["get", "describe", "diff", "events", "diagnose"].includes(name) || access.some((rule) => "listed" in rule);
 
+const kindsOf = (target: TargetSpec): readonly Resource[] =>
+  target.scope !== "place" && takesRollouts(target) ? [...target.kinds, rolloutResource] : target.kinds;
+
 export function readsOf(verb: AnyAction): readonly Resource[] {
   const { name, params, showsKinds = [], access = [] } = verb;
   if (!verb.needs.includes("clusters")) return [];
@@ -154,7 +164,7 @@ export function readsOf(verb: AnyAction): readonly Resource[] {
     return [`${rule.resource}${rule.group && `.${rule.group}`}${rule.subresource ? `/${rule.subresource}` : ""}`];
   });
   return [
-    ...Object.values(params).flatMap(({ target }) => target?.kinds ?? []),
+    ...Object.values(params).flatMap(({ target }) => (target === undefined ? [] : kindsOf(target))),
     ...showsKinds,
     ...written,
     ...(access.length === 0 || isGrant ? [] : [...owners, "rollouts.argoproj.io"]),

@@ -7,7 +7,6 @@ import type { Clusters } from "../core/ports/clusters.ts";
 import type { SimulatedCommand } from "../core/ports/requests.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import type { CommandContext } from "../core/verbs/context.ts";
-import { rolloutResource } from "../kubernetes/argo-rollout.ts";
 import { checkEverAllowed } from "./decide/ever-allowed.ts";
 import type { ExecutionDeps } from "./handling.ts";
 import { type Invoked, invoke } from "./parse/invoke.ts";
@@ -15,7 +14,7 @@ import { parse } from "./parse/parse.ts";
 import type { Parsed, Verbs } from "./parse/parsed.ts";
 import type { DefaultScope } from "./parse/target-query.ts";
 import { questionAbout } from "./plan/question.ts";
-import { invokeTyped, planTyped } from "./rollback-via-owner.ts";
+import { planTyped } from "./rollback-via-owner.ts";
 
 /** null where verb and target alone make no plan, such as `scale` without a number. */
 export async function plannedQuestion(
@@ -30,7 +29,7 @@ export async function plannedQuestion(
   if (isRefusal(parsed) || parsed.action.kind !== "change" || parsed.typed.target === undefined) return null;
   if (checkEverAllowed(deps, parsed.action, person) !== null) return null;
   const context = { objects: [], cluster: null, namespace: null };
-  const typed = await invokeTyped(portsFor(person, parsed.action).clusters, parsed, context);
+  const typed = await invoke(portsFor(person, parsed.action).clusters, parsed, context);
   if (isRefusal(typed)) return null;
   const occasion = { commandContext: { ...commandContext, requestId: newRequestId(deps.random) }, digestKey: "can-i" };
   const { invoked, plan } = await planTyped(planner, typed, occasion);
@@ -48,7 +47,7 @@ export async function invokeCanI(
   const asked = [...verbs.values()].find(({ name }) => name.replaceAll(" ", "-") === word);
   const [own, theirs] = [action.params.target, asked?.params.target?.target];
   if (own?.target === undefined || theirs === undefined) return invoke(clusters, parsed, context);
-  const otherwise = theirs.otherwise ?? (asked?.name === "rollback" ? [rolloutResource] : []);
+  const otherwise = theirs.otherwise ?? [];
   const params = { ...action.params, target: { ...own, target: { ...own.target, kinds: theirs.kinds, otherwise } } };
   const found = await invoke(clusters, { ...parsed, action: { ...action, params } }, context);
   return isRefusal(found) && found.code !== "ambiguous-target" ? invoke(clusters, parsed, context) : found;

@@ -7,7 +7,6 @@ import type { Clusters } from "../core/ports/clusters.ts";
 import { releaseIn } from "../core/records/helm.ts";
 import type { Plan } from "../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
-import { target } from "../core/verbs/params.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
 import { claimsOf } from "../kubernetes/gitops/claimed-owners.ts";
 import {
@@ -21,26 +20,13 @@ import { provenOwner } from "../kubernetes/live/owners.ts";
 import { decideNow } from "./decide/decide-now.ts";
 import { typedIn, withIncidents } from "./decide/with-incidents.ts";
 import type { ExecutionDeps } from "./handling.ts";
+import { planWithOptionalFetch } from "./optional-fetch.ts";
 import { type Invoked, invoke } from "./parse/invoke.ts";
 import { parse } from "./parse/parse.ts";
-import { type PlanInput, preparePlan } from "./plan/prepare.ts";
+import type { PlanInput } from "./plan/prepare.ts";
 import { aboutPlan, questionAbout, whereOf } from "./plan/question.ts";
 
 const verb = "rollback";
-
-/** Rollouts are looked for last: a workload keeps its name, and its rollback costs no further call. */
-export const invokeTyped: typeof invoke = async (clusters, parsed, context) => {
-  const invoked = await invoke(clusters, parsed, context);
-  const { action } = parsed;
-  if (action.name !== verb || !isRefusal(invoked) || !["no-such-target", "wrong-kind"].includes(invoked.code))
-    return invoked;
-  const params = {
-    ...action.params,
-    target: target({ kinds: ["rollouts.argoproj.io"], scope: "object", summary: "the Rollout" }),
-  };
-  const rollout = await invoke(clusters, { ...parsed, action: { ...action, params } }, context);
-  return isRefusal(rollout) && rollout.code !== "ambiguous-target" ? invoked : rollout;
-};
 
 type Planner = Pick<ExecutionDeps, "deps" | "portsFor">;
 type Occasion = Pick<PlanInput, "commandContext" | "digestKey">;
@@ -64,8 +50,8 @@ export async function planTyped(planner: Planner, invoked: Invoked, occasion: Oc
   return isOwned ? ofOwned({ planner, invoked, occasion, ref }, plan) : { invoked, plan };
 }
 
-const planOf = ({ deps, portsFor }: Planner, { action, args }: Invoked, occasion: Occasion) =>
-  preparePlan(deps, portsFor(occasion.commandContext.person, action), { action, args, ...occasion });
+const planOf = ({ deps, portsFor }: Planner, invoked: Invoked, occasion: Occasion) =>
+  planWithOptionalFetch(deps, portsFor(occasion.commandContext.person, invoked.action), { invoked, ...occasion });
 
 interface Rollback {
   readonly planner: Planner;
@@ -102,7 +88,11 @@ async function ofOwned(rollback: Rollback, plain: Plan | Refusal): Promise<Plann
     ? await planOf(planner, invoked, { ...occasion, commandContext: { ...occasion.commandContext, isAhead: true } })
     : plain;
   if (isRefusal(simulated)) return { invoked, plan: simulated };
-  const other = await through(rollback, way, aboutPlan(simulated, whereOf(planner.deps)));
+  const about = aboutPlan(simulated, whereOf(planner.deps));
+  const other = await through(rollback, way, about);
+  // A step that opens the owner's way is better than a rollback that the owner reverts.
+  const step = way.isOnlyWay === true && isRefusal(other.plan) ? other.plan.choices?.[0] : undefined;
+  if (step !== undefined && (await isAccepted(rollback, step.command))) return { invoked, plan: other.plan };
   const obstacle = checkCoversWorkload(ref, other) ?? (await refusalReason(rollback, other));
   return obstacle === null ? other : fallBack(`${way.because} The bot can't go through it: ${obstacle}`);
 }
@@ -114,22 +104,34 @@ async function wayOf(clusters: Clusters, ref: ObjectRef): Promise<RollbackRoute 
   const [claim] = claimsOf(live.object, ref);
   if (claim === undefined) return helmRollbackRoute(live.object, ref);
   const app = await provenOwner(cluster, claim, ref);
+  // A label is only a guess: Argo CD may have handed the workload over to Helm.
+  const ofHelm =
+    claim.otherwise !== undefined && (app === null || isRefusal(app)) && helmRollbackRoute(live.object, ref);
+  if (ofHelm) return ofHelm;
   if (isRefusal(app)) return { command: null, because: `Its owner can't be read: ${app.message}` };
   return app && appRollbackRoute(live.object, app.object, app.ref);
 }
+
+async function planCommand(rollback: Rollback, command: string): Promise<Planned> {
+  const { planner, invoked: typed, occasion } = rollback;
+  const parsed = parse(command, planner.deps.verbs);
+  const invoked = isRefusal(parsed)
+    ? parsed
+    : await invoke(clustersOf(rollback), parsed, { objects: [], cluster: null, namespace: null });
+  if (isRefusal(invoked)) return { invoked: typed, plan: invoked };
+  return { invoked, plan: await planOf(planner, invoked, occasion) };
+}
+
+const isAccepted = async (rollback: Rollback, command: string): Promise<boolean> =>
+  (await refusalReason(rollback, await planCommand(rollback, command))) === null;
 
 async function through(
   rollback: Rollback,
   { command, because }: RollbackRoute,
   about: ReturnType<typeof aboutPlan>,
 ): Promise<Planned> {
-  const { planner, invoked: typed, occasion } = rollback;
-  const parsed = parse(command ?? "", planner.deps.verbs);
-  const invoked = isRefusal(parsed)
-    ? parsed
-    : await invoke(clustersOf(rollback), parsed, { objects: [], cluster: null, namespace: null });
-  if (isRefusal(invoked)) return { invoked: typed, plan: invoked };
-  const plan = await planOf(planner, invoked, occasion);
+  const { invoked: typed } = rollback;
+  const { invoked, plan } = await planCommand(rollback, command ?? "");
   if (isRefusal(plan)) return { invoked, plan };
   // The card shows no notes, so the title says which way it is.
   const title = `Rollback of ${rollback.ref.name} by ${invoked.action.name}: ${plan.title}`;

@@ -75,6 +75,7 @@ test("with constrained impersonation the bot acts in people's names for their re
       "impersonate-on:user-info:patch kustomizations",
       "impersonate-on:user-info:patch virtualservices",
       "impersonate-on:user-info:create backups",
+      "impersonate-on:user-info:patch buckets,gitrepositories,helmcharts,helmrepositories,ocirepositories",
       "impersonate-on:user-info:patch scheduledsparkapplications",
       "impersonate-on:user-info:create,impersonate-on:user-info:delete,impersonate-on:user-info:patch sparkapplications",
       "impersonate-on:user-info:create backups",
@@ -261,4 +262,10 @@ test("--enforce takes namespaces however they are listed, and refuses what would
     [[...config, "--warn"], /needs --enforce/],
   ])
     assert.match((await runCli(["rbac", ...words])).err, says);
+});
+
+test("--enforce guards the kinds from which an exempt controller makes pods", async (t) => {
+  const [policy] = await printedRights(["--config", file(t), "--enforce", "shop"]);
+  for (const resource of ["experiments", "analysisruns", "analysistemplates", "kustomizations", "helmreleases"])
+    assert.ok(JSON.stringify(policy).includes(`"${resource}"`), resource);
 });

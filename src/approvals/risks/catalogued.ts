@@ -1,4 +1,6 @@
 // Finds the risks of a custom resource from the risk catalogue, and flags kinds that are not in it.
+
+import { onlyStopsSyncing } from "../../changes/stops-syncing.ts";
 import { isJsonObject, type Json, type JsonObject } from "../../core/json/json.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
@@ -55,7 +57,10 @@ function factOf(effect: Exclude<Effect, "nothing">, change: PreviewedChange): re
   if (!on.includes(change.operation)) return [];
   const hosts = effect === "entrance" ? hostsOf(change.after) : "";
   const words = hosts === "" ? says : `opens ${hosts} to the outside`;
-  return [{ ...fact(kind, level, `${nameOf(change)} ${words}.`, change), catalogued: true }];
+  // A suspension deploys nothing, so it should not look alarming. A rule on this risk still stops it.
+  const isKnown = effect === "elsewhere" && onlyStopsSyncing(change.before, change.after);
+  const known = isKnown ? ({ isKnown, countsAsNew: true } as const) : {};
+  return [{ ...fact(kind, level, `${nameOf(change)} ${words}.`, change), catalogued: true, ...known }];
 }
 
 /** The object without its metadata, status and replica count. */

@@ -228,6 +228,8 @@ export interface LogText {
   readonly text: string;
   /** True when `limitBytes` or `tailLines` left lines out. */
   readonly more: boolean;
+  /** How many lines were too long, so that only their start is in the text. */
+  readonly shortened?: number;
 }
 
 export interface Usage {
@@ -349,8 +351,8 @@ export interface Progress {
   readonly says: string;
   /** A broken pod that is replaced only once it is deleted. */
   readonly broken?: ObjectRef;
-  /** If nothing else is seen for this long, the result is "not confirmed", with this message. */
-  readonly waitLimit?: { readonly ms: number; readonly says: string };
+  /** If nothing else is seen for this long, the result is "not confirmed", or with `fails` a failure, with this message. */
+  readonly waitLimit?: { readonly ms: number; readonly says: string; readonly fails?: true };
 }
 
 export type GoalOutcome =

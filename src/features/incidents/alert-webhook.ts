@@ -1,7 +1,8 @@
-// Serves `POST /alertmanager`, the webhook that receives alerts.
+// Serves `POST /alertmanager`, the webhook that receives the alerts of Alertmanager and Grafana.
 // Alertmanager retries a delivery after a 5xx, and gives it up after a 4xx.
 
 import { createHash, timingSafeEqual } from "node:crypto";
+import { firedAlert } from "../../core/alerts/fired-alert.ts";
 import { mapInSlices } from "../../core/async/event-loop.ts";
 import type { ClusterScope } from "../../core/config/cluster-scope.ts";
 import type { Route } from "../../core/http/route.ts";
@@ -12,7 +13,6 @@ import { at, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { jsonLimits } from "../../core/json/read-json.ts";
 import { readLargeJson } from "../../core/json/read-large-json.ts";
 import type { SentAlert } from "../../core/records/alert.ts";
-import { firedAlert } from "../../core/records/alert.ts";
 
 export interface AlertWebhook {
   /** null: the webhook is off. */
@@ -85,12 +85,15 @@ function readAlert(alert: Json, senders: readonly ClusterScope[]): SentAlert | s
   return {
     key: `${fingerprint}@${since}`,
     isFiring: status === "firing",
+    ...(labels.alertname === "TestAlert" && labels.instance === "Grafana" ? { isTest: true } : {}),
     alert: firedAlert(
       {
         labels,
         annotations: texts("annotations"),
         since,
         generatorUrl: textAt(alert, "generatorURL"),
+        dashboardUrl: textAt(alert, "dashboardURL"),
+        panelUrl: textAt(alert, "panelURL"),
       },
       senders,
     ),

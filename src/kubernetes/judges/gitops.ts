@@ -1,8 +1,8 @@
-// Checks whether Argo CD or Flux has finished the sync that carries the plan's token.
+// Checks whether Argo CD has finished the sync that carries the plan's token.
 
-import { listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { appRow, safeLine } from "../gitops/app.ts";
+import { safeLine } from "../gitops/app.ts";
 import { isBlockedByWindow } from "../gitops/operation.ts";
 import type { JobStatus } from "../job-status.ts";
 import type { Judge } from "./judge.ts";
@@ -16,6 +16,9 @@ const status = (kind: JobStatus["kind"], says: string): JobStatus => ({
 
 /** The controller takes the first pass of any sync for an automatic one. So it also reports a block where manual syncs are allowed. */
 export const blockedWithinMs = 2 * minuteMs;
+
+/** Right after a sync the health may still be that of the release before, and an autoscaler is degraded until it has metrics. */
+export const degradedWithinMs = 30_000;
 
 export const argoSync: Judge = {
   name: "argo-cd-sync",
@@ -31,21 +34,19 @@ export const argoSync: Judge = {
     // Until Argo CD compares again, the health is that of the revision before.
     const isFresh = Date.parse(textAt(app, "status", "reconciledAt")) >= Date.parse(textAt(state, "finishedAt"));
     const health = (isFresh && textAt(app, "status", "health", "status")) || "not known yet";
+    if (health === "Degraded") {
+      const says = `Argo CD has synced it, but its health is Degraded.${formatDegraded(app)}`;
+      return { ...status("running", says), waitLimit: { ms: degradedWithinMs, says, fails: true } };
+    }
     return health === "Healthy"
       ? status("succeeded", "Argo CD has synced it, and it is healthy.")
       : status("running", `Argo CD has synced it. Its health is ${health}.`);
   },
 };
 
-export const fluxSync: Judge = {
-  name: "flux-sync",
-  read(app, { token }) {
-    if (textAt(app, "status", "lastHandledReconcileAt") !== token)
-      return status("running", "Flux has not reported on this sync.");
-    const { state, why, revision } = appRow(app);
-    if (state === "failing") return status("failed", `The sync failed: ${why}`);
-    return state === "in sync"
-      ? status("succeeded", `Flux has applied ${revision}.`)
-      : status("running", `Its state is “${state}”. ${why}`.trim());
-  },
-};
+/** Argo CD 3 keeps the health of each object out of the status by default. */
+function formatDegraded(app: JsonObject): string {
+  const one = listAt(app, "status", "resources").find((one) => textAt(one, "health", "status") === "Degraded");
+  if (one === undefined) return "";
+  return ` ${safeLine(`${textAt(one, "kind")} ${textAt(one, "name")}: ${textAt(one, "health", "message")}`)}`;
+}

@@ -8,6 +8,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { isArgo, safeLine } from "../gitops/app.ts";
 import { type Claim, isName } from "../gitops/claimed-owners.ts";
 import { listsObject } from "../gitops/deployed.ts";
+import { isOfRelease, lacksInventory } from "../gitops/flux-release.ts";
 import type { Live } from "./live.ts";
 
 /** Where Argo CD's manifests install it. */
@@ -42,6 +43,16 @@ function liveOf({ info }: Cluster, kind: Kind, object: KubeObject): Live {
 
 /** null: no app of that name in this cluster lists the object. */
 export async function provenOwner(cluster: Cluster, claim: Claim, owned: Locator): Promise<Live | null | Refusal> {
+  let refusal: Refusal | null = null;
+  for (const one of [claim, ...(claim.otherwise ?? [])]) {
+    const found = await appListing(cluster, one, owned);
+    if (isRefusal(found)) refusal ??= found;
+    else if (found !== null) return found;
+  }
+  return refusal;
+}
+
+async function appListing(cluster: Cluster, claim: Claim, owned: Locator): Promise<Live | null | Refusal> {
   const kinds = await cluster.kinds();
   if (isRefusal(kinds)) return kinds;
   const { group, resource } = appKinds[claim.kind];
@@ -55,6 +66,10 @@ export async function provenOwner(cluster: Cluster, claim: Claim, owned: Locator
     name,
   });
   if (first !== null && !isRefusal(first) && listsObject(first, owned)) return liveOf(cluster, kind, first);
+  if (first !== null && !isRefusal(first) && lacksInventory(first)) {
+    const object = await cluster.read(owned);
+    if (object !== null && !isRefusal(object) && isOfRelease(first, object)) return liveOf(cluster, kind, first);
+  }
   if (namespace !== null) return isRefusal(first) ? first : null;
   const all = await cluster.list({ kind, namespace: null, fieldSelector: `metadata.name=${name}`, limit: 50 });
   if (isRefusal(all)) return isRefusal(first) ? first : null;

@@ -10,11 +10,12 @@ import { systemClock } from "../../../src/core/time/system-clock.ts";
 import type { Target } from "../../../src/core/verbs/params.ts";
 import { openClusters } from "../../../src/integrations/kubernetes/clusters.ts";
 import { startTestCluster } from "../../cluster/start.ts";
-import { createNamespace, output } from "../../cluster/test-cluster.ts";
+import { createNamespace, output, type TestCluster } from "../../cluster/test-cluster.ts";
 import { until } from "../../cluster/until.ts";
 import { byName } from "../../support/scripted-adapter.ts";
 
 export interface RealHarness {
+  readonly cluster: TestCluster;
   admin(...args: readonly string[]): Promise<string>;
   apply(namespace: string, ...items: readonly JsonObject[]): Promise<string>;
   about(apiVersion: string, kind: string, namespace: string | null, name: string): Promise<Target>;
@@ -51,10 +52,12 @@ export async function startRealHarness(laterMs: number, namespaces: readonly str
     const facts = await collect(cluster, later, target);
     if (isRefusal(facts)) throw new Error(facts.message);
     // The nodes would have renewed their leases by then.
-    return { ...facts, objects: facts.objects.filter(({ kind }) => kind !== "Lease"), signals: [] };
+    const unread = facts.unread.filter((one) => !one.includes("silent nodes"));
+    return { ...facts, objects: facts.objects.filter(({ kind }) => kind !== "Lease"), unread, signals: [] };
   };
   const ask = async (target: Target): Promise<Diagnosis> => diagnose(await factsOf(target));
   return {
+    cluster: real,
     factsOf,
     create: async (items) => {
       // In parts, so that no call outlasts kubectl's three minutes on a busy machine.

@@ -2,19 +2,22 @@
 import type { Cause } from "../cause.ts";
 import { apiUnavailable } from "./api-unavailable.ts";
 import { autoscalerCauses } from "./autoscaler.ts";
+import { callFails } from "./callee.ts";
 import { cannotRun } from "./cannot-run.ts";
 import { certificateCauses } from "./certificate.ts";
 import { claims } from "./claims.ts";
-import { crashes } from "./crashes.ts";
+import { crashes, exitsCleanly } from "./crashes.ts";
 import { customCauses } from "./custom-resources.ts";
 import { deliveryCauses } from "./delivery.ts";
 import { budgetCauses } from "./disruption-budget.ts";
 import { dnsDown } from "./dns-down.ts";
+import { earlierFailures } from "./earlier-failures.ts";
 import { failedPods } from "./failed-pods.ts";
-import { helmRelease } from "./helm-release.ts";
+import { helmCauses } from "./helm-release.ts";
 import { imageCauses } from "./image.ts";
 import { ingressCauses } from "./ingress.ts";
 import { jobs } from "./jobs.ts";
+import { unfinishedJobs } from "./jobs-unfinished.ts";
 import { lacksRights } from "./lacks-rights.ts";
 import { missingSettings } from "./missing-settings.ts";
 import { namespaceHangs } from "./namespace-hangs.ts";
@@ -22,13 +25,16 @@ import { policyCauses } from "./network-policy.ts";
 import { nodes } from "./nodes.ts";
 import { notCreated } from "./not-created.ts";
 import { notScheduled } from "./not-scheduled.ts";
+import { notStarted } from "./not-started.ts";
 import { outOfMemory } from "./out-of-memory.ts";
+import { podRisks } from "./pod-risks.ts";
 import { preempted } from "./preempted.ts";
 import { probeKills } from "./probe-kills.ts";
 import { readiness } from "./readiness.ts";
 import { refusedPods } from "./refused-pods.ts";
 import { risks } from "./risks.ts";
 import { rolloutCauses } from "./rollout.ts";
+import { routeTargetMissing } from "./routes.ts";
 import { servicePorts } from "./service-ports.ts";
 import { serviceSelectsNothing } from "./service-selects-nothing.ts";
 import { unreachableServices } from "./service-unreachable.ts";
@@ -39,15 +45,16 @@ import { sparkCauses } from "./spark.ts";
 import { statefulCauses } from "./stateful.ts";
 import { terminating } from "./terminating.ts";
 import { throttlingCauses } from "./throttled.ts";
+import { unexplained } from "./unexplained.ts";
 import { unschedulable } from "./unschedulable.ts";
 import { versionSkew } from "./version-skew.ts";
 import { volumes } from "./volumes.ts";
-import { webhookFails } from "./webhook-fails.ts";
+import { webhookCauses } from "./webhook-fails.ts";
 
 export const causes: readonly Cause[] = [
   ...nodes,
   versionSkew,
-  webhookFails,
+  ...webhookCauses,
   apiUnavailable,
   dnsDown,
   namespaceHangs,
@@ -70,8 +77,13 @@ export const causes: readonly Cause[] = [
   probeKills,
   ...cannotRun,
   crashes,
+  exitsCleanly,
+  ...notStarted,
+  ...podRisks,
   ...readiness,
   ...jobs,
+  ...unfinishedJobs,
+  ...earlierFailures,
   ...sparkCauses,
   ...rolloutCauses,
   ...customCauses,
@@ -80,12 +92,15 @@ export const causes: readonly Cause[] = [
   ...autoscalerCauses,
   ...budgetCauses,
   ...policyCauses,
+  callFails,
   serviceSelectsNothing,
   ...servicePorts,
   ...unreachableServices,
   ...ingressCauses,
+  routeTargetMissing,
   ...certificateCauses,
-  helmRelease,
+  ...helmCauses,
+  ...unexplained,
   ...risks,
   ...signalCauses,
 ];

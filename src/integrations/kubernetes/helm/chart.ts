@@ -1,9 +1,10 @@
 // Turns the chart stored in a Helm release back into files that Helm can load.
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { Assignment } from "../../../core/records/helm.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { parseClusterJson } from "../request.ts";
 
-export type ChartFiles = ReadonlyMap<string, string | Buffer>;
+export type ChartFiles = ReadonlyMap<string, string | Uint8Array>;
 
 const elsewhere = "Upgrade it from the chart's source. To go back to a revision: `/ops helm rollback RELEASE REVISION`";
 const maxFiles = 2_000;
@@ -28,10 +29,10 @@ export function chartFiles(release: JsonObject): ChartFiles | Refusal {
       elsewhere,
     );
   files.set("Chart.yaml", JSON.stringify(mapAt(chart, "metadata")));
+  if (isJsonObject(chart.lock)) files.set("Chart.lock", JSON.stringify(chart.lock));
   files.set("values.yaml", JSON.stringify(mapAt(chart, "values")));
   if (textAt(chart, "schema") !== "") files.set("values.schema.json", Buffer.from(textAt(chart, "schema"), "base64"));
-  const schema = parseClusterJson(String(files.get("values.schema.json") ?? "{}"));
-  if (schema === undefined || refersOutside(schema))
+  if (!isSafeSchema(String(files.get("values.schema.json") ?? "{}")))
     return refuse(
       "unsupported-strategy",
       `${its} has a values schema that is unreadable or refers to other files.`,
@@ -45,13 +46,27 @@ function isInside(name: string): boolean {
   return parts[0] !== "charts" && !/[\\\0]/.test(name) && parts.every((part) => !["", ".", ".."].includes(part));
 }
 
-/** A chart in `charts/` need not be declared. */
-function hasSubcharts(release: JsonObject): boolean {
+/** Helm drops a subchart that is switched off, and only the lock still names it. Its condition may be any key. */
+export function maySwitchOnSubchart(release: JsonObject, assignments: readonly Assignment[]): boolean {
+  const names = listAt(release, "chart", "lock", "dependencies").map((one) => textAt(one, "name"));
   return (
-    ["metadata", "lock"].some((part) => listAt(release, "chart", part, "dependencies").length > 0) ||
+    names.length > 0 &&
+    assignments.some(({ path, value }) => value === true || value === null || names.includes(String(path[0])))
+  );
+}
+
+/** Those that are switched on. A chart in `charts/` need not be declared. */
+export function hasSubcharts(release: JsonObject): boolean {
+  return (
+    listAt(release, "chart", "metadata", "dependencies").length > 0 ||
     /^# Source: [^/\n]+\/charts\//m.test(textAt(release, "manifest")) ||
     listAt(release, "hooks").some((hook) => /^[^/]+\/charts\//.test(textAt(hook, "path")))
   );
+}
+
+export function isSafeSchema(text: string): boolean {
+  const schema = parseClusterJson(text.replace(/^\uFEFF/, "") || "{}");
+  return schema !== undefined && !refersOutside(schema);
 }
 
 /** Helm would fetch these from the bot's network or disk. */
