@@ -75,7 +75,13 @@ export function diagnosisLines({ cluster, diagnosis }: DiagnosisResult, isWhole:
     return [
       ...evidence.map((one) => `   ${isWhole ? `${String(one.weight).padStart(3)}  ` : ""}${one.says}`),
       ...(isWhole ? explains.map((one) => `   explains: ${one.says}`) : []),
-      ...next.map((one) => `   → ${one.kind === "run" ? `/ops ${commandOf(one, cluster)}` : (one.paste ?? one.says)}`),
+      ...next.flatMap((one) => stepLines(one, cluster)),
     ];
   }
 }
+
+/** What to paste comes below its sentence, which may be a warning. */
+const stepLines = (next: Next, cluster: string): readonly string[] =>
+  next.kind === "run"
+    ? [`   → /ops ${commandOf(next, cluster)}`]
+    : [`   → ${next.says}`, ...(next.paste?.split("\n") ?? []).map((line) => `     ${line}`)];

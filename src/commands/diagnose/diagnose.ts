@@ -3,6 +3,7 @@
 import { formatRolloutState, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { workloadState } from "../../kubernetes/health.ts";
 import { causes as known } from "./causes/index.ts";
+import { withConsequence } from "./consequence.ts";
 import { isArgoRollout } from "./custom.ts";
 import type { Facts } from "./facts.ts";
 import type { Finding } from "./finding.ts";
@@ -50,7 +51,8 @@ export function diagnose(facts: Facts, causes = known): Diagnosis {
   const isRelevant = (one: Finding): boolean => isAbout(world, { ...one, reach: reachOf(world, one) });
   const about = withUpstream(world, ranked(world, found))
     .map((one) => ({ ...one, explains: one.explains.filter(isRelevant), isRisk: one.isRisk || isSilenced(facts, one) }))
-    .filter((one) => isRelevant(one) || one.explains.length > 0);
+    .filter((one) => isRelevant(one) || one.explains.length > 0)
+    .map((one) => withConsequence(world, causes, one));
   const roots = about.filter(({ isRisk }) => !isRisk);
   const [first, second] = roots;
   const isSure =

@@ -6,6 +6,31 @@ import type { World } from "./world.ts";
 export const linesOf = (world: World, pod: KubeObject): readonly string[] =>
   containersOf(pod).flatMap(({ name }) => world.log(pod, name).split(/\r?\n/));
 
+const lookupErrors = [
+  // glibc and musl, which most languages quote
+  /Name or service not known|(?:Temporary|Non-recoverable) failure in name resolution|No address associated with hostname/,
+  /Name does not resolve|getaddrinfo|bad address '/,
+  // Go
+  /no such host|server misbehaving|\blookup [\w.-]+(?: on \S+:53:|: (?:i\/o timeout|Try again))/,
+  // Node.js
+  /\bENOTFOUND|EAI_AGAIN|\bquery(?:A|Aaaa|Srv|Txt|Cname) E[A-Z]+/,
+  // Java
+  /UnknownHostException|UnresolvedAddressException|DnsNameResolver\w*Exception/,
+  // Python
+  /gaierror|NameResolutionError|\[Errno -3\] Try again/,
+  // curl, wget and nslookup. Spring and build tools resolve other things than names.
+  /(?:could not|couldn't|unable to|failed to) resolve (?:host|proxy|address|server|'[\w-]+\.[\w.-]+')/,
+  /Resolving timed out|NXDOMAIN|no servers could be reached/,
+  // libpq, MySQL, nginx, gRPC and Rust
+  /could not translate host name|Unknown (?:MySQL )?server host|host not found in upstream|DNS resolution failed|failed to lookup address/,
+];
+
 /** Error messages of failed DNS lookups. */
-export const unresolved =
-  /no such host|ENOTFOUND|EAI_AGAIN|NXDOMAIN|Name or service not known|Temporary failure in name resolution|server misbehaving|UnknownHostException|could not resolve|getaddrinfo/i;
+export const unresolved = new RegExp(lookupErrors.map(({ source }) => source).join("|"), "i");
+
+/** The lines that tell of a failed lookup. A program may write its last words to the termination message only. */
+export const failedLookupsOf = (world: World, pod: KubeObject): readonly string[] =>
+  [
+    ...containersOf(pod).flatMap(({ end, isReady }) => (end === null || isReady ? [] : end.message.split(/\r?\n/))),
+    ...linesOf(world, pod),
+  ].filter((line) => unresolved.test(line));

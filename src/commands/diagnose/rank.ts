@@ -64,6 +64,8 @@ export function ranked(world: World, found: readonly (readonly [Cause, Finding])
 
 const maxLasting = 2;
 
+export const resultPreface = "As a result, ";
+
 /** Adds to a root the sentences and steps of those effects that stay when the root is fixed, such as a failed Job. */
 function withLasting(world: World, root: Finding, effects: readonly Spread[]): Finding {
   const lasting = effects
@@ -71,7 +73,7 @@ function withLasting(world: World, root: Finding, effects: readonly Spread[]): F
     .map(({ finding }) => finding)
     .slice(0, maxLasting);
   if (lasting.length === 0) return root;
-  const said = lasting.map(({ says }) => ({ says: `As a result, ${says}.`, weight: 15 }));
+  const said = lasting.map(({ says }) => ({ says: `${resultPreface}${says}.`, weight: 15 }));
   const steps = [root, ...lasting].flatMap(({ next }) => next);
   const textOf = (next: Next): string => (next.kind === "run" ? next.label : next.says);
   return {
@@ -100,7 +102,7 @@ const comesBefore = (one: Spread, other: Spread): boolean =>
 
 const byId = (a: Finding, b: Finding): number => (idOf(a) < idOf(b) ? -1 : 1);
 
-function seenFailing(world: World, { object, harmed: [first] }: Finding): Named {
+export function seenFailing(world: World, { object, harmed: [first] }: Finding): Named {
   const harmed = first === undefined ? undefined : world.get(first);
   return harmed === undefined ? object : nameOf(world.workload(harmed));
 }

@@ -15,7 +15,7 @@ const maxNames = 3;
 export function unaffected(
   world: World,
   neighbours: readonly Neighbour[],
-  found: readonly Pick<Finding, "cause" | "object" | "harmed">[],
+  found: readonly Finding[],
 ): readonly string[] {
   const touched = new Set(found.flatMap(({ object, harmed }) => [object, ...harmed]).map(keyOf));
   const well = neighbours
@@ -24,12 +24,20 @@ export function unaffected(
     .sort();
   const more = well.length - maxNames;
   const nodes = world.all("Node");
+  const words = new Set(
+    found
+      .flatMap(({ says, evidence }) => [says, ...evidence.map((one) => one.says)])
+      .flatMap((says) => says.match(/[\w-]+(?:\.[\w-]+)*/g) ?? []),
+  );
+  // A node reports Ready although its network plugin, its runtime or a mount fails.
+  const isSuspect = (node: KubeObject): boolean => touched.has(keyOf(nameOf(node))) || words.has(nameOf(node).name);
   const quotas = world.all("ResourceQuota");
   return [
     ...well.slice(0, maxNames),
     ...(more > 0 ? [counted(more, "more workload")] : []),
-    ...(nodes.length > 0 && nodes.every((node) => isWellNode(node) && !touched.has(keyOf(nameOf(node))))
-      ? ["nodes"]
+    // For a workload, only the nodes of its pods are read.
+    ...(nodes.length > 0 && nodes.every((node) => isWellNode(node) && !isSuspect(node))
+      ? [world.isListed("Node", null) ? "nodes" : "its nodes"]
       : []),
     // A quota also refuses a pod that is larger than what is left of it.
     ...(quotas.length > 0 &&

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
-import type { Neighbour } from "../../../src/commands/diagnose/facts.ts";
-import { crashing, deployment, factsOf, object, pod, replicaSet } from "./objects.ts";
+import { listKey, type Neighbour } from "../../../src/commands/diagnose/facts.ts";
+import { crashing, deployment, event, factsOf, object, pod, replicaSet, waiting } from "./objects.ts";
 
 const neighbour = (name: string, isWell = true): Neighbour => ({
   named: { kind: "Deployment", namespace: "shop", name },
@@ -25,7 +25,8 @@ const around = (status: object) => [
 test("a failing workload's answer names what around it was looked at and is well", () => {
   const neighbours = [neighbour("payments"), neighbour("cart"), neighbour("search", false), neighbour("checkout")];
   const facts = factsOf([...around(crashing()), node("True"), quota("5")], { target, neighbours });
-  assert.deepEqual(diagnose(facts).unaffected, ["cart", "payments", "nodes", "quota"]);
+  assert.deepEqual(diagnose(facts).unaffected, ["cart", "payments", "its nodes", "quota"]);
+  assert.ok(diagnose({ ...facts, listed: [listKey("Node", null)] }).unaffected.includes("nodes"));
   const many = ["a", "b", "c", "d", "e"].map((name) => neighbour(name));
   const worse = factsOf([...around(crashing()), node("False"), quota("10")], { target, neighbours: many });
   assert.deepEqual(diagnose(worse).unaffected, ["a", "b", "c", "2 more workloads"]);
@@ -33,4 +34,12 @@ test("a failing workload's answer names what around it was looked at and is well
 
 test("where nothing fails, nothing is unaffected", () => {
   assert.deepEqual(diagnose(factsOf(around({}), { target, neighbours: [neighbour("cart")] })).unaffected, []);
+});
+
+test("a node that a cause names is not ruled out, although it reports Ready", () => {
+  const stuck = pod("checkout-1-a", { phase: "Pending", status: waiting("ContainerCreating") });
+  const told = event(stuck, "FailedCreatePodSandBox", "add cmd: failed to assign an IP address to container", 9);
+  const found = diagnose(factsOf([deployment(1, 0), replicaSet(1, 9_000), stuck, told, node("True")], { target }));
+  assert.equal(found.causes[0]?.cause, "pod-network-fails");
+  assert.deepEqual(found.unaffected, []);
 });

@@ -3,8 +3,9 @@ import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";
 import { conditionIn } from "../conditions.ts";
-import type { Next } from "../finding.ts";
+import type { Evidence, Next } from "../finding.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
+import { resultPreface } from "../rank.ts";
 import type { World } from "../world.ts";
 import { scaledBy } from "./autoscaler.ts";
 import { servicePorts } from "./service-ports.ts";
@@ -16,28 +17,55 @@ export const apiUnavailable: Cause = {
   means:
     "An API that another server adds to the cluster does not answer. Autoscalers lack metrics, and namespaces can't be deleted.",
   shownBy: "The APIService's condition Available.",
-  fix: "Mend the pods behind its service.",
+  fix: "Mend the pods behind its service. If its server was removed for good, delete the APIService.",
   find: (world) =>
     world.all("APIService").flatMap((api) => {
       const available = conditionIn(api, "Available");
       if (available?.isFalse !== true) return [];
       const group = textAt(api, "spec", "group");
       const service = serviceOf(api);
+      const harmed = harmedBy(world, group);
+      const isLeftOver = available.reason === "ServiceNotFound" || harmed.some(({ kind }) => kind === "Namespace");
       const next: readonly Next[] =
-        service === null ? [] : [{ kind: "run", label: "Diagnose it", verb: "diagnose", on: service }];
+        service === null
+          ? []
+          : [
+              { kind: "run", label: "Diagnose it", verb: "diagnose", on: service },
+              ...(isLeftOver ? [removal(api)] : []),
+            ];
       return [
         {
           object: nameOf(api),
           since: available.since,
-          harmed: [...harmedBy(world, group), ...(service === null || isOwnTrouble(world, service) ? [] : [service])],
+          harmed: [...harmed, ...(service === null || isOwnTrouble(world, service) ? [] : [service])],
           next,
           says: `The API ${group} does not answer${service === null ? "" : `: its server is ${service.namespace}/${service.name}`}`,
           // The finding is certain, but user-facing services may still work, so their causes rank higher.
-          evidence: [{ says: `${available.reason}: ${available.message}`, weight: 70 }],
+          evidence: [{ says: `${available.reason}: ${available.message}`, weight: 70 }, ...resultsOf(world, harmed)],
         },
       ];
     }),
 };
+
+const removal = (api: KubeObject): Next => ({
+  kind: "edit",
+  says: "Only if its server was removed for good, remove the API too. Whatever still uses it stays broken:",
+  paste: `kubectl delete apiservice ${nameOf(api).name}`,
+});
+
+const maxResults = 2;
+
+/** What it does to the target, or else to the first that it harms. */
+function resultsOf({ target }: World, harmed: readonly Named[]): readonly Evidence[] {
+  const asked = harmed.filter((one) => target !== null && keyOf(one) === keyOf(target));
+  return (asked.length > 0 ? asked : harmed).slice(0, maxResults).map(({ kind, name }) => ({
+    says:
+      kind === "Namespace"
+        ? `${resultPreface}the namespace ${name} stays Terminating: its deletion waits for this API.`
+        : `${resultPreface}the autoscaler of ${name} gets no metrics.`,
+    weight: 0,
+  }));
+}
 
 /** A service that does not reach its workload has a cause of its own, which this one must not hide. */
 function isOwnTrouble(world: World, named: Named): boolean {

@@ -50,7 +50,8 @@ const blind: Cause = {
         {
           ...onScaled(autoscaler, active.since),
           says: `${active.reason === "AmbiguousSelector" ? "Several autoscalers control its pods" : "Its autoscaler gets no metrics"}, so the number of pods stays as it is`,
-          evidence: [{ says: active.message, weight: 55 }],
+          // Pods that are not ready have no metrics, and their own cause matters more.
+          evidence: [{ says: active.message, weight: /unready|no metrics returned/.test(active.message) ? 55 : 70 }],
           next: [{ kind: "run", label: "Usage", verb: "top", on: scaledBy(autoscaler) }],
         },
       ];
@@ -73,7 +74,7 @@ const needsRequests: Cause = {
         {
           ...onScaled(autoscaler, active.since),
           says: `Its autoscaler can't work: ${container === "" ? "the pod" : `container ${container}`} requests no ${resource}`,
-          evidence: [{ says: active.message, weight: 60 }],
+          evidence: [{ says: active.message, weight: 70 }],
           next: [
             {
               kind: "edit",

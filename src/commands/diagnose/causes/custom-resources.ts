@@ -1,6 +1,7 @@
 // Finds degraded Argo Rollouts, and custom resources whose operator reports that they fail.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
 import { analysisLines, rolloutHash, rolloutRevision, rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
@@ -8,10 +9,10 @@ import { conditionIn, isTrue } from "../conditions.ts";
 import { type Failing, failingResources, ownedBy, servedWith } from "../custom/harm.ts";
 import { gatewayGroup, steeredBy } from "../custom/references.ts";
 import { isArgoRollout } from "../custom.ts";
-import type { Next } from "../finding.ts";
+import type { Evidence, Next } from "../finding.ts";
 import { keyOf, nameOf } from "../named.ts";
 import { earliest, momentAt } from "../times.ts";
-import type { World } from "../world.ts";
+import { lastSeen, type World } from "../world.ts";
 import { deliveryCauses } from "./delivery.ts";
 
 const degraded: Cause = {
@@ -62,6 +63,15 @@ function roleOf(object: KubeObject): Role {
   return steeredBy(object).length > 0 ? "steers" : "other";
 }
 
+/** An operator often keeps the error itself out of the status, and writes it in an event. */
+function warningOf(world: World, { object, failures }: Pick<Failing, "object" | "failures">): readonly Evidence[] {
+  const event = world.events(nameOf(object)).find(({ type }) => type === "Warning");
+  if (event === undefined || lastSeen(event) < (failures[0]?.since ?? 0) - minuteMs) return [];
+  const message = textAt(event, "message").trim();
+  if (failures.some(({ said }) => said.includes(message))) return [];
+  return [{ says: `Its last warning: ${brief(message, 300)}`, weight: 0 }];
+}
+
 const findings =
   (isWanted: (failing: Failing) => boolean): Cause["find"] =>
   (world) => {
@@ -83,13 +93,16 @@ const findings =
           since: earliest(failures.map(({ since }) => since)),
           harmed: [on, ...ownedBy(world, object), ...servedWith(world, object)],
           says: `${on.kind} ${on.name}${steered === undefined ? "" : `, which controls ${steered.name},`} ${what}`,
-          evidence: failures.slice(0, 3).map(({ what: told, said }, index) => ({
-            says: brief(
-              index === 0 && said !== "" ? said : `Its status says: ${told}${said === "" ? "" : `: ${said}`}`,
-              300,
-            ),
-            weight: index === 0 ? weight : 0,
-          })),
+          evidence: failures
+            .slice(0, 3)
+            .map(({ what: told, said }, index) => ({
+              says: brief(
+                index === 0 && said !== "" ? said : `Its status says: ${told}${said === "" ? "" : `: ${said}`}`,
+                300,
+              ),
+              weight: index === 0 ? weight : 0,
+            }))
+            .toSpliced(1, 0, ...warningOf(world, { object, failures })),
           next: [
             { kind: "run" as const, label: "Describe", verb: "describe", on },
             { kind: "run" as const, label: "Events", verb: "events", on },

@@ -4,6 +4,8 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { Cause } from "../cause.ts";
 import { conditionIn } from "../conditions.ts";
+import { reliedOnBy } from "../custom/references.ts";
+import type { Next } from "../finding.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
 import type { World } from "../world.ts";
 
@@ -16,6 +18,18 @@ function notReady(world: World, object: KubeObject) {
   const ready = conditionIn(object, "Ready");
   return ready?.isFalse !== true || (ready.since !== null && world.at - ready.since < usualMs) ? null : ready;
 }
+
+/** The issuer or store that it names, if that was looked for and does not exist. */
+const missingOf = (world: World, object: KubeObject, kinds: RegExp): Named | undefined =>
+  reliedOnBy(object).find((one) => kinds.test(one.kind) && world.isAbsent(one));
+
+const becauseOf = (missing: Named | undefined): string =>
+  missing === undefined ? "" : `: the ${missing.kind} ${missing.name} does not exist`;
+
+const creation = (missing: Named | undefined, field: string): readonly Next[] =>
+  missing === undefined
+    ? []
+    : [{ kind: "edit", says: `Create the ${missing.kind} ${missing.name}, or name another in ${field}.` }];
 
 const notIssued: Cause = {
   slug: "certificate-not-issued",
@@ -34,14 +48,23 @@ const notIssued: Cause = {
       const issuing = conditionIn(certificate, "Issuing");
       const said = issuing?.reason === "Failed" ? issuing.message : ready.message;
       const { namespace, name } = nameOf(certificate);
+      const what = hosts.length === 0 ? `the Secret ${secret.name}` : hosts.join(", ");
+      const isExpired = held !== undefined || ready.reason === "Expired";
+      // The issuers of other projects may have the same kind, and were not looked for.
+      const isOwnIssuer = ["", "cert-manager.io"].includes(textAt(certificate, "spec", "issuerRef", "group"));
+      const issuer = isOwnIssuer ? missingOf(world, certificate, /^(?:Cluster)?Issuer$/) : undefined;
+      const fails = isExpired
+        ? `The certificate for ${what} has expired, and cert-manager gets no new one`
+        : `cert-manager gets no certificate for ${what}`;
       return [
         {
           object: nameOf(certificate),
           since: null,
           harmed: [secret],
-          says: `cert-manager gets no certificate for ${hosts.length === 0 ? `the Secret ${secret.name}` : hosts.join(", ")}`,
+          says: `${fails}${becauseOf(issuer)}`,
           evidence: [{ says: said, weight: 90 }],
           next: [
+            ...creation(issuer, "issuerRef"),
             {
               kind: "edit",
               says: "To see where it is stuck:",
@@ -66,17 +89,22 @@ const notSynced: Cause = {
       if (ready === null || !world.isAbsent(secret)) return [];
       const [told] = world.events(nameOf(external)).filter(({ type }) => type === "Warning");
       const store = textAt(external, "spec", "secretStoreRef", "name");
+      const missing = missingOf(world, external, /^(?:Cluster)?SecretStore$/);
+      const from = store === "" || missing !== undefined ? "" : ` from the store ${store}`;
       return [
         {
           object: nameOf(external),
           since: null,
           harmed: [secret],
-          says: `The Secret ${secret.name} can't be fetched${store === "" ? "" : ` from the store ${store}`}`,
+          says: `The Secret ${secret.name} can't be fetched${from}${becauseOf(missing)}`,
           evidence: [
             { says: `${keyOf(nameOf(external))}: ${ready.message}`, weight: 90 },
             ...(told === undefined ? [] : [{ says: textAt(told, "message"), weight: 5 }]),
           ],
-          next: [{ kind: "run", label: "Events", verb: "events", on: nameOf(external) }],
+          next: [
+            ...creation(missing, "secretStoreRef"),
+            { kind: "run", label: "Events", verb: "events", on: nameOf(external) },
+          ],
         },
       ];
     }),

@@ -4,7 +4,7 @@ import { at } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";
 import { changedAt } from "../conditions.ts";
-import { linesOf, unresolved } from "../logged.ts";
+import { failedLookupsOf } from "../logged.ts";
 import { nameOf } from "../named.ts";
 import { isWanted } from "../pod-groups.ts";
 import { isReady } from "../release.ts";
@@ -28,9 +28,7 @@ export const dnsDown: Cause = {
     const off = world.all("Deployment").find((one) => isDns(one) && at(one, "spec", "replicas") === 0);
     const [first = off] = pods;
     if (first === undefined || pods.some(isReady)) return [];
-    const lost = world
-      .all("Pod")
-      .filter((pod) => !isDns(pod) && linesOf(world, pod).some((line) => unresolved.test(line)));
+    const lost = world.all("Pod").filter((pod) => !isDns(pod) && failedLookupsOf(world, pod).length > 0);
     const workload = nameOf(world.workload(first));
     return [
       {

@@ -1,7 +1,6 @@
 // Finds images that can't be pulled, and classifies the failure by the registry's error message.
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { shortImage } from "../../../kubernetes/images.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { containerWith } from "../container-trouble.ts";
@@ -74,6 +73,10 @@ const pullOf =
 /** "" for Docker Hub. */
 const registryOf = (image: string): string => /^([^/]*[.:][^/]*)\//.exec(image)?.[1] ?? "";
 
+/** `bitnami/redis` and `redis` are different images, and the path may be what is wrong. */
+const repositoryAndTag = (image: string): string =>
+  registryOf(image) === "" ? image : image.slice(registryOf(image).length + 1);
+
 type ImageCause = Pick<Cause, "slug" | "means" | "fix"> & {
   readonly why: Why;
   readonly says: (image: string, secret: string, said: string) => string;
@@ -95,7 +98,7 @@ const imageCause = ({ why, says, ...words }: ImageCause): Cause => ({
       return {
         ...onWorkload(group),
         ...(secret === null ? {} : { object: secret.object }),
-        says: says(why === "invalid" ? brief(image, 160) : shortImage(image), name, said),
+        says: says(why === "invalid" ? brief(image, 160) : repositoryAndTag(image), name, said),
         evidence: [
           { says: said || `Its pods wait for the image ${image}.`, weight: 85 },
           ...(secret?.evidence ?? []),

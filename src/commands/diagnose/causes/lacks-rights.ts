@@ -3,6 +3,7 @@ import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Cause } from "../cause.ts";
 import { containersOf, isFailing } from "../containers.ts";
+import type { Next } from "../finding.ts";
 import { reasonIn } from "../log-reason.ts";
 import { nameOf } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, isWanted, onWorkload, problemSince } from "../pod-groups.ts";
@@ -57,19 +58,35 @@ export const lacksRights: Cause = {
           { says: "The API server refuses it in the last lines of the log.", weight: 85 },
           ...(release?.evidence ?? []),
         ],
-        next: [
-          ...rollbackSteps(release, group.workload),
-          { kind: "edit", says: "To give it the right:", paste: grant(group.sign) },
-        ],
+        next: [...rollbackSteps(release, group.workload), grant(group.sign)],
       };
     }),
 };
 
-function grant({ account, verb, resource, namespace }: Right): string {
+/** A program ends at the first refusal, so the verbs that it would ask for next are given with it. */
+function verbsFor({ verb, resource }: Right): { readonly verbs: readonly string[]; readonly why: string } {
+  if (verb === "list" || verb === "watch")
+    return { verbs: ["get", "list", "watch"], why: ", with the others that a controller needs to follow objects" };
+  if (resource === "leases.coordination.k8s.io" && ["get", "create", "update"].includes(verb))
+    return { verbs: ["get", "create", "update"], why: ", with the others that a leader election needs" };
+  return { verbs: [verb], why: "" };
+}
+
+function grant(right: Right): Next {
+  const { account, verb, resource, namespace } = right;
+  const { verbs, why } = verbsFor(right);
   const name = `${account.split(":")[1]}-${verb}-${resource.split(/[./]/)[0]}`;
   const [kind, place] = namespace === "" ? ["clusterrole", ""] : ["role", ` --namespace ${namespace}`];
-  return [
-    `kubectl create ${kind} ${name} --verb ${verb} --resource ${resource}${place}`,
-    `kubectl create ${kind}binding ${name} --${kind} ${name} --serviceaccount ${account}${place}`,
-  ].join("\n");
+  const warning =
+    resource === "secrets" && verbs.includes("get")
+      ? `. It can then read every Secret in ${namespace || "the cluster"}`
+      : "";
+  return {
+    kind: "edit",
+    says: `To give it the right${why}${warning}:`,
+    paste: [
+      `kubectl create ${kind} ${name} --verb ${verbs.join(",")} --resource ${resource}${place}`,
+      `kubectl create ${kind}binding ${name} --${kind} ${name} --serviceaccount ${account}${place}`,
+    ].join("\n"),
+  };
 }

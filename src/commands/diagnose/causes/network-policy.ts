@@ -5,7 +5,7 @@ import { entrancesOf, podsBehind, targetOf } from "../backends.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import type { Next } from "../finding.ts";
-import { linesOf, unresolved } from "../logged.ts";
+import { failedLookupsOf } from "../logged.ts";
 import { nameOf } from "../named.ts";
 import { type Call, callsOf, formatCall, isNewCaller } from "../network/calls.ts";
 import {
@@ -182,7 +182,7 @@ const blocksNames: Cause = {
       const policies = isWanted(pod) ? policiesOn(world, pod, "Egress") : [];
       const policy = likeliest(policies, "Egress");
       if (policy === undefined || dnsPorts.some((port) => allows(policies, "Egress", port, theDns(world)))) return null;
-      const said = linesOf(world, pod).findLast((line) => unresolved.test(line));
+      const said = failedLookupsOf(world, pod).at(-1);
       const isRecent = policies.some((one) => isNew(one, world.at));
       const call = callsOf(world).find(
         ({ pods, harm, callee }) => pods.includes(pod) && callee !== undefined && (harm !== "none" || isRecent),

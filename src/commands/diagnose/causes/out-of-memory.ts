@@ -1,9 +1,11 @@
 // Finds containers that the kernel killed for running out of memory.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import { bytesOf } from "../../../kubernetes/quantity.ts";
 import type { Cause } from "../cause.ts";
 import { containerWith } from "../container-trouble.ts";
 import { containerText } from "../containers.ts";
+import { heapOf } from "../heap.ts";
 import { nameOf } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
@@ -35,11 +37,15 @@ export const outOfMemory: Cause = {
                 `Set resources.requests.memory of ${containerText(container)} to what it uses.`,
               ];
       const resize = `The resize of its limit to ${asked} is not applied yet${resizeOf(pod)?.why ?? ""}.`;
+      const heap = heapOf(container.spec);
+      const allowed = limit || ofPod;
+      const flag = heap !== null && allowed !== "" && heap.bytes >= bytesOf(allowed) ? heap.flag : null;
       return {
         ...onWorkload(group),
         says: `${upper(containerText(container))} runs out of memory: it needs more than ${within}`,
         evidence: [
           { says: `OOMKilled in the status of ${formatPodCount(world, group)}.`, weight: 90 },
+          ...(flag === null ? [] : [{ says: `${flag} lets the heap alone fill the limit of ${allowed}.`, weight: 0 }]),
           ...(asked === limit || asked === "" ? [] : [{ says: resize, weight: 0 }]),
           ...readyNowEvidence(world, container),
           ...(release?.evidence ?? []),
@@ -47,6 +53,14 @@ export const outOfMemory: Cause = {
         next: [
           ...rollbackSteps(release, group.workload),
           { kind: "run", label: "Usage", verb: "top", on: nameOf(group.workload) },
+          ...(flag === null
+            ? []
+            : [
+                {
+                  kind: "edit" as const,
+                  says: `Lower ${flag} to about three quarters of the limit, or raise the limit.`,
+                },
+              ]),
           {
             kind: "edit",
             says: asked === limit || asked === "" ? fix : `Replace the pod by one with a limit of ${asked}.`,

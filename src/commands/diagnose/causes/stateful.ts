@@ -3,8 +3,9 @@ import { canonicalJson } from "../../../core/json/digest.ts";
 import { at, type Json, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { counted } from "../../../core/text/plural.ts";
+import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { linesOf, unresolved } from "../logged.ts";
+import { failedLookupsOf } from "../logged.ts";
 import { nameOf } from "../named.ts";
 import { isWanted } from "../pod-groups.ts";
 import { fieldsOf, isReady } from "../release.ts";
@@ -107,9 +108,7 @@ const missingService: Cause = {
       const broken = world.pods(set).filter((pod) => isWanted(pod) && !isReady(pod));
       // Many StatefulSets run well without the service: it matters only if pods look each other up.
       if (name === "" || !world.isAbsent(service) || broken.length === 0) return [];
-      const told = broken
-        .flatMap((pod) => linesOf(world, pod))
-        .find((line) => unresolved.test(line) && line.includes(name));
+      const told = broken.flatMap((pod) => failedLookupsOf(world, pod)).find((line) => line.includes(name));
       return [
         {
           object: service,
@@ -118,7 +117,7 @@ const missingService: Cause = {
           says: `Its pods can't find each other: the service ${name} does not exist`,
           evidence: [
             { says: `The StatefulSet names the service ${name}, and there is none.`, weight: 45 },
-            ...(told === undefined ? [] : [{ says: told.trim(), weight: 45 }]),
+            ...(told === undefined ? [] : [{ says: brief(told.trim(), 300), weight: 45 }]),
           ],
           next: [{ kind: "edit", says: "Create it:", paste: headless(set, name) }],
         },

@@ -53,7 +53,11 @@ export const terminating: Cause = {
               }
             : {
                 kind: "edit",
-                says: "Only if its program can't run any more, end it by force:",
+                says: `Only if its program can't run any more, as when the machine is off, end it by force. ${
+                  blocks
+                    ? `Otherwise two copies of ${name} may run at once and corrupt their data`
+                    : "This does not stop the program"
+                }:`,
                 paste: `kubectl -n ${namespace} delete pod ${name} --grace-period=0 --force`,
               },
         ],

@@ -133,7 +133,12 @@ function ignored(world: World, name: string): readonly Next[] {
       const { kind, name: its } = nameOf(configuration);
       const patch = JSON.stringify([{ op: "replace", path: `/webhooks/${index}/failurePolicy`, value: "Ignore" }]);
       const paste = `kubectl patch ${kind.toLowerCase()} ${its} --type json --patch '${patch}'`;
-      return [{ kind: "edit", says: "To do without it until it answers, which also skips what it checks:", paste }];
+      const skipped =
+        kind === "MutatingWebhookConfiguration"
+          ? "Objects are then admitted without what it adds or changes, such as a sidecar, and stay so until they are replaced"
+          : "What it would refuse is then admitted unchecked, and stays";
+      const says = `As a last resort, do without it. ${skipped}. Set it back to Fail once it answers:`;
+      return [{ kind: "edit", says, paste }];
     }),
   );
 }

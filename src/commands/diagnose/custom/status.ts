@@ -41,8 +41,10 @@ const phasePaths = [["phase"], ["state"], ["health"], ["health", "status"], ["op
 function conditionsIn(object: KubeObject): readonly { readonly condition: Json; readonly where: string }[] {
   const nested = ["parents", "listeners", "ancestors", "ingress"].flatMap((list) =>
     listAt(object, "status", list).flatMap((part) => {
-      const name = textAt(part, "name") || textAt(part, "parentRef", "name") || textAt(part, "ancestorRef", "name");
-      const where = name === "" ? "" : ` for ${list === "listeners" ? "the listener " : ""}${name}`;
+      const reference = at(part, "parentRef") ?? at(part, "ancestorRef");
+      const name = textAt(part, "name") || textAt(reference, "name");
+      const kind = reference === undefined ? "" : `the ${textAt(reference, "kind") || "Gateway"} `;
+      const where = name === "" ? "" : ` for ${list === "listeners" ? "the listener " : kind}${name}`;
       return listAt(part, "conditions").map((condition) => ({ condition, where }));
     }),
   );

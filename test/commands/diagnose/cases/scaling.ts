@@ -104,6 +104,11 @@ const ending = (minutes: number) => ({
   metadata: { name: "shop", deletionTimestamp: ago(minutes) },
 });
 
+const leftOver = {
+  ...api("False"),
+  status: { conditions: [condition("Available", "False", "ServiceNotFound", "service/metrics-server is not present")] },
+};
+
 export const scalingCases: readonly Case[] = [
   { cause: "autoscaler-blind", facts: scaled([inactive(noMetrics)]), near: scaled([disabled]) },
   { cause: "autoscaler-needs-requests", facts: scaled([inactive(noRequest)]), near: scaled([inactive(noMetrics)]) },
@@ -123,6 +128,7 @@ export const scalingCases: readonly Case[] = [
     facts: factsOf([...around, autoscaler([inactive(noMetrics)]), api("False")]),
     near: factsOf([...around, autoscaler([]), api("True")]),
   },
+  { cause: "api-unavailable", facts: factsOf([leftOver]), near: factsOf([api("True")]) },
   { cause: "namespace-hangs", facts: factsOf([ending(90), ...around]), near: factsOf([ending(1), ...around]) },
   {
     cause: "drain-blocked",
