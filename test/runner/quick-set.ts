@@ -73,6 +73,7 @@ export const slowFiles: readonly string[] = [
   "test/commands/changes.test.ts",
   "test/commands/checks.test.ts",
   "test/commands/cordon.test.ts",
+  "test/commands/diagnose/answers.test.ts",
   "test/commands/diagnose/collected.test.ts",
   "test/commands/diagnose/exam.test.ts",
   "test/commands/diagnose/fixes.test.ts",

@@ -164,6 +164,12 @@ test("Guarantee (delivery): Helm runs as the requester, with the group that the 
     }
   });
 
+  await t.test("the card says when a misspelled key changes nothing", async () => {
+    const card = await requestChange(place, ana, `helm upgrade ${web} --set tga=v3`);
+    assert.match(messageText(card), /These values change no object of the release/);
+    await sendCommand(place, ana, `cancel ${/r-\w+/.exec(card.text)?.[0]}`);
+  });
+
   await t.test("a chart that fails or renders differently each time is refused", async () => {
     assert.match(await sendCommand(place, ana, `helm upgrade ${web} --set broken=true`), /can't use \W*\*/);
     assert.match(await sendCommand(place, ana, `helm upgrade ${web} --set dice=true`), /renders differently/);

@@ -5,6 +5,7 @@ import { selectorText } from "../../../kubernetes/selector.ts";
 import { holds } from "../causes/disruption-budget.ts";
 import { failedWebhook, requiredWebhooks, serviceIn, webhookKinds } from "../causes/webhook-fails.ts";
 import { conditionIn, isTrue } from "../conditions.ts";
+import { containersOf } from "../containers.ts";
 import { unresolved } from "../logged.ts";
 import { type Named, nameOf } from "../named.ts";
 import { isCordoned } from "../node-rules.ts";
@@ -86,7 +87,8 @@ async function aggregatedApis(gathering: Gathering, target: Named | null): Promi
 const isEmpty = (slice: KubeObject): boolean => listAt(slice, "endpoints").length === 0;
 
 async function dns(gathering: Gathering): Promise<void> {
-  if (!gathering.logs.some(({ text }) => unresolved.test(text))) return;
+  const lastWords = gathering.all("Pod").flatMap((pod) => containersOf(pod).map(({ end }) => end?.message ?? ""));
+  if (![...gathering.logs.map(({ text }) => text), ...lastWords].some((text) => unresolved.test(text))) return;
   const query = { namespace: "kube-system", labelSelector: "k8s-app=kube-dns" };
   const pods = await gathering.list({ kind: "Pod", ...query });
   if (pods.length === 0) await gathering.list({ kind: "Deployment", ...query });
