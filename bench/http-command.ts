@@ -33,6 +33,9 @@ export async function measure({ quick }: BenchOptions): Promise<readonly Figure[
     const seconds = quick ? 3 : 4;
     // What decides is a median: five rounds, so that two disturbed ones do not make it.
     const rounds = 5;
+    // A bot's first table goes to the response_url, and not into the acknowledgement.
+    for (const receiver of receivers)
+      await play(facts, { ...receiver, wrong: () => null }, { perSecond: 2, seconds: 1 });
     for (const receiver of receivers) await play(facts, receiver, { perSecond: 400, seconds: quick ? 5 : 10 });
     const figures: Figure[] = [];
     for (const perSecond of rates) {

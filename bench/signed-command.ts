@@ -23,7 +23,7 @@ export function signedCommand(world: WorldFacts, text: string, index: number): S
     text,
     api_app_id: "A0CSIGN01",
     is_enterprise_install: "false",
-    response_url: `${world.apiUrl}bench-response/${index}`,
+    response_url: `${world.responseUrl}${index}`,
     trigger_id: `${index}.${randomBytes(8).toString("hex")}`,
   };
   const body = new URLSearchParams(fields).toString();

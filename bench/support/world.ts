@@ -1,5 +1,8 @@
 // Benchmark process that runs the local Slack with fifty users, and the sample cluster.
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { defaultUsers, person } from "../../demo/slack/seed.ts";
@@ -11,6 +14,8 @@ import { detailOf, servePart } from "./serve-part.ts";
 /** What the measured processes are told of the world. */
 export interface WorldFacts {
   readonly apiUrl: string;
+  /** Takes any answer. The local Slack takes only answers to commands that it sent itself. */
+  readonly responseUrl: string;
   readonly botToken: string;
   readonly appToken: string;
   readonly signingSecret: string;
@@ -36,8 +41,11 @@ await servePart(async () => {
   const cluster = options?.kubeconfig === undefined ? await sampleCluster(kubeconfig) : null;
   const configFile = join(directory, "countersign.yaml");
   writeFileSync(configFile, benchConfig({ directory, kubeconfig, users }));
+  const responses = createServer((request, response) => request.resume().on("end", () => response.end("ok")));
+  await once(responses.listen(0, "127.0.0.1"), "listening");
   const facts: WorldFacts = {
     apiUrl: slack.apiUrl,
+    responseUrl: `http://127.0.0.1:${(responses.address() as AddressInfo).port}/`,
     botToken: slack.botToken,
     appToken: slack.appToken,
     signingSecret: slack.signingSecret,
@@ -48,6 +56,7 @@ await servePart(async () => {
   return {
     facts: { ...facts },
     stop: async () => {
+      responses.close().closeAllConnections();
       await slack.stop();
       await cluster?.stop();
       rmSync(directory, { recursive: true, force: true });
