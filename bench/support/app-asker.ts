@@ -2,6 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import { apps } from "../../src/commands/gitops/apps.ts";
+import { noPastChanges } from "../../src/core/ports/past-changes.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import type { CommandContext } from "../../src/core/verbs/context.ts";
@@ -25,7 +26,11 @@ await servePart(async () => {
     facts: {},
     answers: {
       async apps() {
-        const facts = await apps.observe({ clusters, clock: systemClock }, args, commandContext);
+        const facts = await apps.observe(
+          { clusters, clock: systemClock, pastChanges: noPastChanges },
+          args,
+          commandContext,
+        );
         return JSON.stringify(isRefusal(facts) ? facts : apps.answer(facts, args, commandContext));
       },
     },
