@@ -26,9 +26,7 @@ test("a callee in another namespace", async (t) => {
   await sendCommandUntilSettled(testEnv, ana, "diagnose shop/checkout", /^(?![\s\S]*PAYMENTS_API_VERSION)/);
   const crashing = objects
     .list("Pod", "shop")
-    .find(
-      ({ metadata, status }) => metadata.name.startsWith("checkout") && status.containerStatuses[0].restartCount > 0,
-    );
+    .find(({ spec }) => spec.containers[0].image.endsWith("checkout:v2.42.0"));
   objects.put({
     apiVersion: "v1",
     kind: "Service",
