@@ -82,7 +82,8 @@ export async function serve(place: ServerLocation, { password, caFile, tls }: Se
     },
     stop: async () => {
       await process_.stop();
-      await rm(directory, { recursive: true, force: true });
+      // The children of a killed server may still write there for a moment.
+      await rm(directory, { recursive: true, force: true, maxRetries: 10 });
     },
   };
 }
