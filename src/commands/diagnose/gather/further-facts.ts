@@ -87,8 +87,11 @@ async function aggregatedApis(gathering: Gathering, target: Named | null): Promi
 const isEmpty = (slice: KubeObject): boolean => listAt(slice, "endpoints").length === 0;
 
 async function dns(gathering: Gathering): Promise<void> {
-  const lastWords = gathering.all("Pod").flatMap((pod) => containersOf(pod).map(({ end }) => end?.message ?? ""));
-  if (![...gathering.logs.map(({ text }) => text), ...lastWords].some((text) => unresolved.test(text))) return;
+  const terminationMessages = gathering
+    .all("Pod")
+    .flatMap((pod) => containersOf(pod).map(({ end }) => end?.message ?? ""));
+  if (![...gathering.logs.map(({ text }) => text), ...terminationMessages].some((text) => unresolved.test(text)))
+    return;
   const query = { namespace: "kube-system", labelSelector: "k8s-app=kube-dns" };
   const pods = await gathering.list({ kind: "Pod", ...query });
   if (pods.length === 0) await gathering.list({ kind: "Deployment", ...query });
