@@ -15,6 +15,7 @@ export function parseBenchArgs(args: readonly string[]): BenchArgs {
     allowPositionals: true,
     options: {
       only: { type: "string", multiple: true },
+      guards: { type: "boolean", default: false },
       keep: { type: "boolean", default: false },
       quick: { type: "boolean", default: false },
       soak: { type: "boolean", default: false },
@@ -28,7 +29,8 @@ export function parseBenchArgs(args: readonly string[]): BenchArgs {
   }
   const [stray] = positionals;
   if (stray !== undefined) throw new Error(`there is nothing called ${stray}: for one benchmark, --only ${stray}`);
-  const chosen = values.only === undefined ? benchmarks : values.only.map(benchmarkNamed);
-  const isKept = values.only === undefined || values.keep;
+  const named = values.only === undefined ? benchmarks : values.only.map(benchmarkNamed);
+  const chosen = named.filter(({ hasGuard }) => !values.guards || hasGuard === true);
+  const isKept = (values.only === undefined && !values.guards) || values.keep;
   return { chosen, pace: { quick: values.quick }, keptIn: isKept ? "results.json" : null };
 }

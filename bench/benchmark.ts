@@ -10,6 +10,8 @@ export interface BenchOptions {
 
 export interface Benchmark {
   readonly name: string;
+  /** It has a figure that fails the run when it is over its bound. */
+  readonly hasGuard?: true;
   readonly summary: string;
   /** Each runs in a process of its own, and starts the processes it measures. */
   readonly load: () => Promise<(pace: BenchOptions) => Promise<readonly Figure[]>>;
@@ -18,6 +20,7 @@ export interface Benchmark {
 export const benchmarks: readonly Benchmark[] = [
   {
     name: "http-command",
+    hasGuard: true,
     summary: "signed /ops status in HTTP mode, open loop, against a bare Bolt app that only acknowledges",
     load: async () => (await import("./http-command.ts")).measure,
   },
@@ -33,11 +36,13 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "diagnose",
+    hasGuard: true,
     summary: "diagnose with 5,000 pods on 500 nodes against kubectl listing the same; ten who ask at once against one",
     load: async () => (await import("./diagnose.ts")).measure,
   },
   {
     name: "apps",
+    hasGuard: true,
     summary: "apps with 2,000 Argo CD applications against kubectl get applications; the memory that is kept",
     load: async () => (await import("./apps.ts")).measure,
   },
@@ -48,6 +53,7 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "operators",
+    hasGuard: true,
     summary: "get resource with 1,000 resources of 50 operators against the bare NATS queries, and against a tenth",
     load: async () => (await import("./operators.ts")).measure,
   },
@@ -58,6 +64,7 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "ten-clusters",
+    hasGuard: true,
     summary: "ten clusters of 5,000 pods: memory and time to a warm start against informers and kubectl",
     load: async () => (await import("./ten-clusters.ts")).measure,
   },
@@ -68,11 +75,13 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "manifest-size",
+    hasGuard: true,
     summary: "a manifest of 1, 10 and 100 times an ordinary file: read and planned, CPU and memory for each file",
     load: async () => (await import("./manifest-size.ts")).measure,
   },
   {
     name: "limits",
+    hasGuard: true,
     summary: "inputs at and past their limits, to the built program with a capped heap: memory and the longest hold",
     load: async () => (await import("./limits.ts")).measure,
   },
@@ -83,18 +92,33 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "runbook",
+    hasGuard: true,
     summary: "CPU of a runbook of 500 steps, planning included, against the same steps typed one by one",
     load: async () => (await import("./runbook.ts")).measure,
   },
   {
     name: "schedules",
+    hasGuard: true,
     summary: "start, idle CPU and a command with 10,000 schedules of which none is due, against none",
     load: async () => (await import("./schedules.ts")).measure,
   },
   {
+    name: "watches",
+    hasGuard: true,
+    summary: "CPU of an idle bot and of a changed pod with 200 watches on 5,000 pods, against none and against a tenth",
+    load: async () => (await import("./watches.ts")).measure,
+  },
+  {
     name: "incidents",
+    hasGuard: true,
     summary: "CPU of status and of a vote with fifty closed and ten open incidents, against none",
     load: async () => (await import("./incidents.ts")).measure,
+  },
+  {
+    name: "watch-noise",
+    hasGuard: true,
+    summary: "messages about problems on a bad day with twelve causes, and on a healthy day with fifty releases",
+    load: async () => (await import("./watch-noise.ts")).measure,
   },
   {
     name: "audit-log",
@@ -103,6 +127,7 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "long-record",
+    hasGuard: true,
     summary: "process start and memory with 200,000 records in the audit log, against 10,000",
     load: async () => (await import("./long-record.ts")).measure,
   },

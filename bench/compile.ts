@@ -19,6 +19,7 @@ export async function compileBench(): Promise<string> {
 /** Where the measured bot is as the published package has it: `src/bot.js`, with everything that it needs. */
 export async function packageBot(): Promise<string> {
   const tree = join(root, ".countersign", "package");
+  if (isUpToDate(".countersign/package/package.json")) return tree;
   await bundle([{ in: "bench/support/bot.ts", out: "src/bot" }, ...workers], tree);
   copyFileSync(join(root, "package.json"), join(tree, "package.json"));
   return tree;
@@ -26,12 +27,17 @@ export async function packageBot(): Promise<string> {
 
 /** The `countersign` program as the package has it. `npm ci` builds one, which is taken unless a source is newer. */
 export async function builtProgram(): Promise<string> {
-  const changedAt = (file: string) => statSync(join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  const builtAt = changedAt("dist/src/cli.js");
-  const sources = globSync(["{src,deploy}/**/*.ts", "package-lock.json"], { cwd: root });
-  if (sources.every((file) => changedAt(file) < builtAt)) return join(root, "dist", "src", "cli.js");
+  if (isUpToDate("dist/src/cli.js")) return join(root, "dist", "src", "cli.js");
   const tree = join(root, ".countersign", "program");
   await bundle([{ in: "src/cli.ts", out: "src/cli" }, ...workers], join(tree, "dist"));
   copyFileSync(join(root, "package.json"), join(tree, "package.json"));
   return join(tree, "dist", "src", "cli.js");
+}
+
+/** A bundle takes most of a minute, and several benchmarks need the same one. */
+function isUpToDate(built: string): boolean {
+  const changedAt = (file: string) => statSync(join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+  const builtAt = changedAt(built);
+  const sources = globSync(["{src,demo,deploy,bench/support}/**/*.ts", "package-lock.json"], { cwd: root });
+  return sources.every((file) => changedAt(file) < builtAt);
 }

@@ -68,7 +68,9 @@ async function stage(count: number, ending: Ending) {
     const answer = isRefusal(facts) ? facts : getResource.answer?.(facts, args, commandContext);
     const [table] = answer === undefined || isRefusal(answer) ? [] : answer.parts;
     const rows = table?.kind === "table" ? table.rows : [];
-    if (rows.length !== 20 * count || rows.some((row) => row[5] !== "succeeded")) throw new Error("rows are missing");
+    const runtime = table?.kind === "table" ? table.columns.indexOf("RUNTIME") : -1;
+    if (rows.length !== 20 * count || rows.some((row) => row[runtime] !== "succeeded"))
+      throw new Error("rows are missing");
   }
   /** One request for each operator, and its reply as JSON. */
   async function bare(): Promise<void> {

@@ -10,6 +10,7 @@ import { addressesIn, freeAddresses, movedTo, type SignInAddresses } from "./sig
 import { accessSection, agentsSection, identitySection, impersonationLines, stepUpRule } from "./sign-in/section.ts";
 import { demoPrices } from "./spark/seed.ts";
 import { systemSections, systemsRule } from "./systems.ts";
+import { watchesSection, watchRules } from "./watches.ts";
 
 export interface DemoCluster {
   readonly name: string;
@@ -99,14 +100,14 @@ ${signIn === null ? "" : `${stepUpRule}${runbookRule(`groups: engineers${known}`
         from: security
         veto: security
         reasonToApprove: required
-${signIn === null ? "" : drillRule(`groups: engineers${known}`)}    - name: no-namespace-deletes
+${signIn === null ? "" : drillRule(`groups: engineers${known}`) + watchRules(`groups: engineers${known}`)}    - name: no-namespace-deletes
       when: { verbs: delete, kinds: namespace }
       deny: Namespaces are not deleted from chat.
     - name: halt-at-once # anybody may stop everything; starting again takes a second person
       when: { verbs: halt, groups: engineers${known} }
       allow: true
       replaces: two-people
-${signIn === null ? "" : accessSection + runbookSections + incidentSections + demoPrices}audit:
+${signIn === null ? "" : accessSection + runbookSections + watchesSection + incidentSections + demoPrices}audit:
   checkpoints: ${JSON.stringify(`${directory}/checkpoints`)}
 ${signIn === null ? "" : `${identitySection(signIn)}${agentsSection}${systemSections(clusters[0]?.name ?? "")}`}http:
   port: ${signIn?.botPort ?? "0"}

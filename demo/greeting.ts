@@ -1,24 +1,37 @@
 // The commands that the demo suggests to a newcomer first.
 import type { PageState } from "./slack/page-protocol.ts";
 
+/** The story: alert, why, fix, approval, recovery. */
 export const demoGreeting: PageState["greeting"] = [
   {
     as: "U0ANA0001",
     where: "#payments",
-    text: "/ops status checkout",
-    why: "Ana is on call: checkout's last release is broken.",
+    text: "/ops alerts",
+    why: "The alert: Ana is on call, and 31% of checkout's requests fail.",
   },
   {
     as: "U0ANA0001",
     where: "#payments",
-    text: "/ops rollback checkout because checkout fails since 42",
-    why: "She asks for the way back. Nothing changes yet: two others must countersign.",
+    text: "/ops why is checkout broken",
+    why: "The cause: release 42 crashes. Why? under the alert asks the same.",
+  },
+  {
+    as: "U0ANA0001",
+    where: "#payments",
+    text: "/ops rollback checkout because release 42 crashes",
+    why: "The fix, or press Roll back to 41 in the answer. Nothing changes until two others approve.",
   },
   {
     as: "U0BEN0001",
     where: "#platform-approvals",
     text: "/ops approvals",
-    why: "Ben, then Finn, press Review and approve on the card here, and it rolls back.",
+    why: "The approval: press Review and approve as Ben, then as Finn, and it rolls back.",
+  },
+  {
+    as: "U0ANA0001",
+    where: "#payments",
+    text: "/ops metrics errors checkout --share",
+    why: "The recovery: errors are back under 1%. The plot in the thread marks the release and the rollback.",
   },
 ];
 

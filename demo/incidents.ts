@@ -7,6 +7,7 @@ export const incidentSections = `onCall:
     - { name: secondary, static: { members: [U0FINN001], timeZone: UTC, first: 2024-01-01 } }
 incidents:
 ${trackerSetting}  updatesChannel: "#general"
+  timeZone: Europe/Berlin
   escalation:
     - schedules: [primary, secondary] # Ana at once, and Finn if nobody leads
 `;

@@ -1,5 +1,7 @@
 // The demo's runbook, and the account that runbooks and schedules run as.
 
+import { watchAccount } from "./watches.ts";
+
 /** As the cluster knows it. */
 export const DEMO_ACCOUNT = "acme:runbooks";
 
@@ -13,7 +15,7 @@ export function runbookRule(who: string): string {
 
 export const runbookSections = `accounts:
   - { name: runbooks, title: Runbooks, user: "${DEMO_ACCOUNT}" }
-schedules:
+${watchAccount}schedules:
   account: runbooks
 runbooks:
   - name: nightly-pipeline

@@ -15,11 +15,13 @@ import { seedQueryCluster } from "./cluster/seed/query-cluster.ts";
 import { DEMO_REAPER, signInRights } from "./cluster/seed/rights.ts";
 import { seedMigratedRollout, seedRollouts } from "./cluster/seed/rollouts.ts";
 import { seedStorefront } from "./cluster/seed/storefront.ts";
+import { clusterTls } from "./cluster-tls.ts";
 import { type DemoCluster, ensureConfig } from "./config.ts";
 import { lockDirectory } from "./directory-lock.ts";
 import { appRights } from "./gitops/seed.ts";
 import { seedApps, startControllers } from "./gitops/start.ts";
 import { agentGreeting, demoGreeting, signInGreeting } from "./greeting.ts";
+import { startNightlyRuns } from "./nightly-runs.ts";
 import { scenarioOf } from "./outage.ts";
 import { dataProgram } from "./quality/programs.ts";
 import { seedQuality } from "./quality/seed.ts";
@@ -83,7 +85,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
     if (options.fresh) empty(directory);
     const podReadyMs = (): number => (isUp && !options.isFast ? rolloutPodMs : firstPodMs);
     const sample = kubeconfig === null ? await startSample(directory, podReadyMs) : null;
-    if (sample !== null) closing.push(() => sample.stop());
+    if (sample !== null) closing.push(() => sample.stop(), startNightlyRuns(sample.objects));
     const wanted = sample === null ? null : portsBeside(options.port);
     const before = configText(directory);
     const kept = await ensureConfig(directory, demoCluster(directory, kubeconfig, options.context), wanted);
@@ -118,7 +120,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       port: options.port,
       limits: options.isFast ? "off" : "on",
       dataFile: join(directory, "slack.json"),
-      greeting: [...demoGreeting, ...further],
+      greeting: [...demoGreeting, ...further.map((step) => ({ ...step, isLater: true }))],
       completions: configured.completions,
       ...(signIn === null ? {} : { signIn: signIn.slack }),
     });
@@ -193,10 +195,12 @@ async function startSample(directory: string, podReadyMs: () => number): Promise
     program: dataProgram,
     clock: { kind: "real", agoMs: releasedMs },
     podReadyMs,
+    tls: clusterTls(Date.now()),
   });
   seedStorefront(sample.objects, clusterGroup("engineers"));
   seedQueryCluster(sample.objects);
   sample.kubeconfig(DEMO_BOT, join(directory, "kubeconfig"));
+  sample.kubeconfig("admin", join(directory, "admin.kubeconfig"));
   return sample;
 }
 

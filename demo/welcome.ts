@@ -14,29 +14,31 @@ export interface WelcomeFacts {
 }
 
 export function welcomeText({ pageUrl, kept, isSample, canSignIn, mcpUrl, callerPort }: WelcomeFacts): string {
-  const [first, second] = demoGreeting;
+  const [alerts, why, fix, , recovery] = demoGreeting;
   const [login, remove, grant] = signInGreeting;
   const steps = isSample
     ? `
-  1. As Ana, in #payments, type    ${first?.text}
-  2. Ask for the way back          ${second?.text}
-  3. As Ben and then as Finn       press “Review and approve” in #platform-approvals,
-                                   and watch it roll back. #countersign-audit holds every step.
+  1. The alert: as Ana, in #payments   ${alerts?.text}
+  2. The cause                         ${why?.text}
+  3. The fix                           ${fix?.text}
+  4. The approval: as Ben, then Finn   press “Review and approve” in #platform-approvals
+  5. The recovery: as Ana              ${recovery?.text}
 `
     : "\n  Type /ops status in any channel, and /ops help. Changes are made on your cluster, with your kubeconfig's rights.\n";
   const signIn = canSignIn
     ? `
-  4. As Ana, then as Finn          ${login?.text}
-  5. As Ana, delete something      ${remove?.text}
+  More to try:
+  6. As Ana, then as Finn              ${login?.text}
+  7. As Ana, delete something          ${remove?.text}
      As Finn, approve it with his key: the code of the page must be the one in Slack.
-  6. As Ana, ask for what she lacks, for ten minutes; Ben and Finn countersign:
+  8. As Ana, ask for what she lacks, for ten minutes; Ben and Finn countersign:
      ${grant?.text}
 `
     : "";
   const agent =
     mcpUrl === null
       ? ""
-      : `  7. After step 4, connect your own agent and sign in as Ana. It reads and proposes; people approve:
+      : `  9. After step 6, connect your own agent and sign in as Ana. It reads and proposes; people approve:
      claude mcp add --transport http countersign ${mcpUrl}
 `;
   const caller =

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join, relative } from "node:path";
 import { runChild, stopChildrenOnExit } from "./runner/children.ts";
 import { formatFailures, formatTotal, print } from "./runner/format.ts";
-import { checkAllRan, hasPassed, type Result, readResult, reporterFlags } from "./runner/result.ts";
+import { checkAllRan, hasPassed, mergeResults, type Result, readResult, reporterFlags } from "./runner/result.ts";
 import { childEnvironment, formatFlaky, retryFailedFiles } from "./runner/retry.ts";
 import { findTierFiles, type Tier, tierFlags, tiers } from "./runner/tiers.ts";
 
@@ -23,6 +23,11 @@ async function runFiles(tier: Tier, files: readonly string[], scratch: string): 
   return { ...checkAllRan(readResult(report, files, exitCode), files), failures: [] };
 }
 
+async function runShards(tier: Tier, files: readonly string[], scratch: string): Promise<Result> {
+  const shards = Map.groupBy(files, (_, index) => index % (tier.shards ?? 1)).values();
+  return mergeResults(await Promise.all(shards.map((shard) => runFiles(tier, shard, scratch))));
+}
+
 const [name = "", ...given] = process.argv.slice(2);
 const tier = tiers[name] ?? refuse(`There is no tier "${name}". The tiers are ${Object.keys(tiers).join(", ")}.`);
 const all = findTierFiles(name);
@@ -33,7 +38,7 @@ for (const file of files) if (!all.includes(file)) refuse(`${file} is not among 
 stopChildrenOnExit();
 const scratch = mkdtempSync(join(tmpdir(), "countersign-tier-"));
 process.on("exit", () => rmSync(scratch, { recursive: true, force: true }));
-const first = await runFiles(tier, files, scratch);
+const first = await runShards(tier, files, scratch);
 print(formatFailures(first));
 const { result, flakyFiles } = await retryFailedFiles(first, (failed) => runFiles(tier, failed, scratch), process.env);
 print(formatTotal(result, `${process.uptime().toFixed(0)} s`));

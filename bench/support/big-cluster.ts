@@ -31,6 +31,15 @@ await servePart(async () => {
   return {
     facts: { pods: cluster.objects.list("Pod").length, nodes: cluster.objects.list("Node").length },
     answers: {
+      /** Annotates so many healthy pods of the first team, as controllers do all day. */
+      changePods(count) {
+        const annotations = { "example.com/seen": new Date().toISOString() };
+        for (const { metadata } of cluster.objects.list("Pod", "team-00").slice(0, Number(count)))
+          cluster.objects.edit(
+            { kind: "Pod", namespace: "team-00", name: metadata.name },
+            { metadata: { annotations } },
+          );
+      },
       /** How many calls came since it was last asked, but for the bot's watches and its pulse. */
       calls() {
         const calls = cluster.requests().filter(({ query, path }) => !query.has("watch") && path !== "/version");

@@ -17,7 +17,7 @@ export interface Round {
 export interface RoundResult {
   readonly changes: number;
   readonly tookMs: number;
-  /** From the click on "Approve" in the form to the answer that says what came of it. */
+  /** From the click on "Approve" in the form until the form has closed. */
   readonly voteMs: readonly number[];
   readonly changeMs: readonly number[];
 }
@@ -53,13 +53,18 @@ export function makeLoad(slack: LocalSlack, channels: readonly string[]) {
     const pressed = await slack.as(user).click({ channel: card.channel, ts: card.ts }, approveOn(card));
     if (!pressed.ok) throw new Error(`the button did nothing: ${JSON.stringify(pressed)}`);
     await opened;
-    const answered = forms.next(user, (view) => says(view).includes("is recorded"));
     const startedAt = performance.now();
     const outcome = await slack.as(user).submit();
     if (!outcome.ok) throw new Error(`the vote was not taken: ${JSON.stringify(outcome)}`);
-    await answered;
+    // A vote closes its form, unless it takes so long that the form says "In progress" first.
+    const shown = () => slack.openModalOf(user);
+    const isOver = () => {
+      const form = shown();
+      return form === undefined || says(form).includes("is recorded") || undefined;
+    };
+    await slack.waitUntil(isOver, "the answer to a vote", waitLimitMs);
     const tookMs = performance.now() - startedAt;
-    await slack.as(user).closeModal();
+    if (shown() !== undefined) await slack.as(user).closeModal();
     return tookMs;
   }
 

@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { defaultUsers, person } from "../../demo/slack/seed.ts";
+import { BOT_USER, channel, defaultChannels, defaultUsers, person } from "../../demo/slack/seed.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
 import { benchConfig } from "./bench-config.ts";
 import { sampleCluster } from "./sample-cluster.ts";
@@ -27,6 +27,8 @@ export interface WorldFacts {
 export interface WorldOptions {
   /** A cluster that is already there, by its kubeconfig; the sample cluster when left out. */
   readonly kubeconfig?: string;
+  /** For each of these namespaces, a channel of its own watches it. */
+  readonly watched?: readonly string[];
 }
 
 const people = 50;
@@ -36,11 +38,14 @@ await servePart(async () => {
   const directory = mkdtempSync(join(tmpdir(), "countersign-bench-"));
   const users = Array.from({ length: people }, (_, index) => `U0BENCH${String(index).padStart(2, "0")}`);
   const asked = users.map((id) => person({ id, name: id.toLowerCase(), realName: id, title: "", onPage: false }));
-  const slack = await startLocalSlack({ port: 0, limits: "off", users: [...defaultUsers, ...asked] });
+  const watches = (options?.watched ?? []).map((namespace, index) => ({ channel: `C0WATCH${index + 100}`, namespace }));
+  const watchers = watches.map(({ channel: id }) => channel({ id, name: id.toLowerCase(), members: [BOT_USER] }));
+  const channels = [...defaultChannels, ...watchers];
+  const slack = await startLocalSlack({ port: 0, limits: "off", users: [...defaultUsers, ...asked], channels });
   const kubeconfig = options?.kubeconfig ?? join(directory, "kubeconfig");
   const cluster = options?.kubeconfig === undefined ? await sampleCluster(kubeconfig) : null;
   const configFile = join(directory, "countersign.yaml");
-  writeFileSync(configFile, benchConfig({ directory, kubeconfig, users }));
+  writeFileSync(configFile, benchConfig({ directory, kubeconfig, users, watches }));
   const responses = createServer((request, response) => request.resume().on("end", () => response.end("ok")));
   await once(responses.listen(0, "127.0.0.1"), "listening");
   const facts: WorldFacts = {
@@ -55,6 +60,7 @@ await servePart(async () => {
   };
   return {
     facts: { ...facts },
+    answers: { postsToWatchers: () => watchers.flatMap(({ id }) => slack.messages(id)).length },
     stop: async () => {
       responses.close().closeAllConnections();
       await slack.stop();

@@ -30,6 +30,8 @@ export interface Fault {
   readonly dropReplyAfterEffect?: boolean;
   /** Waits that long, in milliseconds of real time, before the deed. */
   readonly slowMs?: number;
+  /** Waits for this promise before the deed. */
+  readonly heldUntil?: Promise<void>;
   /** How many matching requests it hits; 1 when left out. */
   readonly times?: number;
 }

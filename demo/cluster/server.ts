@@ -65,6 +65,7 @@ async function serve(parts: ServerParts, request: IncomingMessage, response: Ser
   };
   const fault = parts.faults.take(facts);
   if (fault?.slowMs !== undefined) await new Promise((resolve) => setTimeout(resolve, fault.slowMs).unref());
+  if (fault?.heldUntil !== undefined) await fault.heldUntil;
   if (fault?.hang === true) return;
   // RFC 9110, section 6.6.1; clients learn the cluster's time from it.
   response.setHeader("Date", new Date(parts.backend.registry.timeline.now()).toUTCString());

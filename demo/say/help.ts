@@ -14,12 +14,18 @@ Steps. The people are ana, ben, chloe, dev, eve and finn.
                                   votes on that request, or on the newest one that waits; where none
                                   waits, the line is typed as a command
   "ana: press LABEL [#N]"         presses the button with that label in the newest message that has
-                                  one; #N picks among several, counted from 1
+                                  one, also in a menu [⋯ …]; #N picks among several, counted from 1
   "ana: submit [FIELD=VALUE; ...]"
-                                  submits the form that is open; it is printed with each <FIELD>
+                                  submits the form that is open; it is printed with each <FIELD>.
+                                  A person or a #channel is given by name
+  "ana: options FIELD [TEXT]"     prints what a picker of the open form offers for TEXT
+  "ana: pick FIELD=VALUE"         chooses without submitting; after a target, its revisions are listed
+  "ana: shortcut"                 uses the shortcut "New request"
   "wait SECONDS"                  prints what the bot says meanwhile
   "show #CHANNEL"                 prints a channel; the audit channel is printed only this way
   "show KIND/[NAMESPACE/]NAME"    prints an object of the cluster, as in Deployment/shop/checkout
+
+Lines that begin with ┆ are folded away under the title ▸ above them.
 
 Options
   --config FILE     each top-level section of FILE replaces the demo's, and "SECTION: null" removes it.

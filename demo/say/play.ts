@@ -3,13 +3,14 @@ import { basename } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { stringify } from "yaml";
 import { counted } from "../../src/core/text/plural.ts";
+import { pressOf } from "../../src/integrations/slack/render/controls.ts";
 import type { ObjectAccess, Where } from "../cluster/objects.ts";
 import type { ActOutcome } from "../slack/acts/outcome.ts";
-import { elementsOf } from "../slack/block-ids.ts";
+import { elementsOf, type Pressable, pressablesOf } from "../slack/block-ids.ts";
 import type { LocalSlack } from "../slack/local-slack.ts";
-import type { Fields } from "../slack/persons.ts";
 import { objOf, objsOf, textOf } from "../slack/read.ts";
-import type { Message, Obj, User } from "../slack/records.ts";
+import type { Message, User } from "../slack/records.ts";
+import { asChosen, type Fields, fieldOf, optionsOf } from "./pickers.ts";
 import type { Step, Typed, Vote } from "./steps.ts";
 import type { Transcript } from "./transcript.ts";
 
@@ -24,10 +25,8 @@ export interface Session {
   readonly print: (lines: readonly string[]) => void;
 }
 
-interface Button {
+interface Button extends Pressable {
   readonly message: Message;
-  readonly blockId: string;
-  readonly element: Obj;
 }
 
 const answerTimeoutMs = 60_000;
@@ -51,6 +50,13 @@ export async function playStep(session: Session, step: Step): Promise<void> {
       return pressLabel(session, step.user, step.label);
     case "submit":
       return submit(session, step.user, step.fields);
+    case "pick":
+      return pick(session, step.user, step.fields);
+    case "options":
+      return session.print(await optionsOf(session.slack, step));
+    case "new-request":
+      await closeForms(session.slack, step.user);
+      return waitForAnswer(session, step.user, await session.slack.as(step.user.id).shortcut("new_request"));
     case "wait":
       return sleep(step.seconds * 1_000);
     case "show-channel":
@@ -86,8 +92,12 @@ async function type(session: Session, { kind, user, channel, text, file }: Typed
 
 async function vote(session: Session, step: Vote): Promise<void> {
   const { slack, transcript } = session;
-  const isWanted = ({ message, element }: Button): boolean =>
-    textOf(element.action_id).includes(`:open-${step.choice}:`) && message.text.includes(step.requestId ?? "");
+  // Only a card has Deny. Other messages may still offer a request that has ended.
+  const isCard = ({ blocks }: Message): boolean => JSON.stringify(blocks).includes("open-deny");
+  const isWanted = ({ message, actionId, value }: Button): boolean =>
+    pressOf(actionId, value)?.action === `open-${step.choice}` &&
+    isCard(message) &&
+    message.text.includes(step.requestId ?? "");
   const find = (): Button | undefined => buttonsFor(session, step.user).findLast(isWanted);
   const button = await slack.waitUntil(find, "a card", cardTimeoutMs).catch(() => undefined);
   if (button === undefined) {
@@ -104,9 +114,8 @@ async function vote(session: Session, step: Vote): Promise<void> {
 
 async function pressLabel(session: Session, user: User, typed: string): Promise<void> {
   const [, label = typed, position] = /^(.*) #(\d+)$/s.exec(typed) ?? [];
-  const labelOf = ({ element }: Button): string => textOf(objOf(element.text).text);
   const buttons = buttonsFor(session, user);
-  const named = buttons.filter((one) => labelOf(one).toLowerCase() === label.toLowerCase());
+  const named = buttons.filter((one) => one.label.toLowerCase() === label.toLowerCase());
   const newest = named.filter(({ message }) => message === named.at(-1)?.message);
   const button = position === undefined && newest.length > 1 ? undefined : newest[Number(position ?? 1) - 1];
   if (button !== undefined) return press(session, user, button);
@@ -114,13 +123,13 @@ async function pressLabel(session: Session, user: User, typed: string): Promise<
     throw new Error(
       `The message has ${counted(newest.length, "button")} "${label}". Pick one, as in "press ${label} #1".`,
     );
-  const labels = [...new Set(buttons.map(labelOf))].join(", ") || "none";
+  const labels = [...new Set(buttons.map((one) => one.label))].join(", ") || "none";
   throw new Error(`${user.name} sees no button "${label}". The buttons are: ${labels}.`);
 }
 
-async function press(session: Session, user: User, { message, blockId, element }: Button): Promise<void> {
+async function press(session: Session, user: User, { message, blockId, id }: Button): Promise<void> {
   await closeForms(session.slack, user);
-  const outcome = await session.slack.as(user.id).click(message, textOf(element.action_id), { blockId });
+  const outcome = await session.slack.as(user.id).click(message, id, { blockId });
   await waitForAnswer(session, user, outcome);
 }
 
@@ -129,12 +138,26 @@ async function submit(session: Session, user: User, fields: Fields): Promise<voi
   const form = slack.openModalOf(user.id)?.view;
   if (form?.submit === undefined) throw new Error(`${user.name} has no form open that can be submitted.`);
   session.print(transcript.takeNew());
-  const outcome = await slack.as(user.id).submit(fields);
+  const outcome = await slack.as(user.id).submit(asChosen(slack, user, fields));
   if (outcome.errors === undefined) return waitForAnswer(session, user, outcome);
+  const errors = Object.entries(outcome.errors);
+  // Slack's own complaints mean that the step is wrong. The bot's are its answer, and the form stays open.
+  if (!errors.some(([, text]) => text.startsWith("Please ")))
+    return session.print(errors.map(([field, text]) => `error at <${field}>: ${text}`));
   const ids = elementsOf(objsOf(form.blocks)).map(({ block }) => textOf(block.block_id));
   throw new Error(
     `The form was not accepted: ${Object.values(outcome.errors).join(" ")} Its fields are: ${ids.join(", ")}.`,
   );
+}
+
+/** Chooses without submitting, and waits for the form's update where the choice causes one. */
+async function pick(session: Session, user: User, fields: Fields): Promise<void> {
+  const { slack } = session;
+  for (const [name, value] of Object.entries(asChosen(slack, user, fields))) {
+    const { block, element } = fieldOf(slack, user, name);
+    const outcome = await slack.as(user.id).click("modal", textOf(element.action_id), { blockId: name, value });
+    if (block.dispatch_action === true) await waitForAnswer(session, user, outcome);
+  }
 }
 
 /** Waits for the first answer, then for the end of what it started. */
@@ -158,10 +181,7 @@ function buttonsFor({ slack, transcript }: Session, user: User): readonly Button
   return transcript
     .messages()
     .filter(sees)
-    .flatMap((message) =>
-      elementsOf(message.blocks).map(({ block, element }) => ({ message, blockId: textOf(block.block_id), element })),
-    )
-    .filter(({ element }) => element.type === "button");
+    .flatMap((message) => pressablesOf(message.blocks).map((one) => ({ ...one, message })));
 }
 
 async function closeForms(slack: LocalSlack, user: User): Promise<void> {

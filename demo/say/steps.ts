@@ -32,7 +32,9 @@ export type Step =
   | Typed
   | Vote
   | { readonly kind: "press"; readonly user: User; readonly label: string }
-  | { readonly kind: "submit"; readonly user: User; readonly fields: Readonly<Record<string, string>> }
+  | { readonly kind: "new-request"; readonly user: User }
+  | { readonly kind: "options"; readonly user: User; readonly field: string; readonly query: string }
+  | { readonly kind: "submit" | "pick"; readonly user: User; readonly fields: Readonly<Record<string, string>> }
   | { readonly kind: "wait"; readonly seconds: number }
   | { readonly kind: "show-channel"; readonly channel: string }
   | { readonly kind: "show-object"; readonly where: Where };
@@ -58,7 +60,12 @@ export function parseStep(step: string, readFile: (name: string) => InputFile): 
 function parseLine(line: Line, readFile: (name: string) => InputFile): Step {
   const [, word, rest = ""] = /^(\S+)\s*(.*)$/s.exec(line.text) ?? [];
   if (word === "approve" || word === "deny") return parseVote(line, word, rest);
-  if (word === "submit") return { kind: "submit", user: line.user, fields: parseFields(rest) };
+  if (word === "submit" || word === "pick") return { kind: word, user: line.user, fields: parseFields(rest) };
+  if (word === "shortcut" && rest === "") return { kind: "new-request", user: line.user };
+  if (word === "options") {
+    const [field = "", ...query] = rest.split(" ");
+    return { kind: "options", user: line.user, field, query: query.join(" ") };
+  }
   if (word === "press" && rest === "") throw new Error('Name the button, as in "ana: press Run again".');
   if (word === "press") return { kind: "press", user: line.user, label: rest };
   const isMention = word === "@countersign";

@@ -27,6 +27,13 @@ export function formatForm(view: Obj, channelName: ChannelName): readonly string
   return [...formatMessage({ text: "", blocks: objsOf(view.blocks) }, channelName), ...submit];
 }
 
+const taskMarks: Readonly<Record<string, string>> = { pending: "○", in_progress: "●", complete: "✓", error: "✗" };
+
+/** A task of a plan, with the mark that the page draws for its status. */
+export function taskLine({ status, title }: Obj, details: string): string {
+  return `${taskMarks[textOf(status)]} ${textOf(title)}${details === "" ? "" : `: ${details}`}`;
+}
+
 /** A block, an element or a text object. */
 function formatNode(node: Obj, channelName: ChannelName): string {
   const format = (value: unknown, separator = ""): string =>
@@ -38,6 +45,10 @@ function formatNode(node: Obj, channelName: ChannelName): string {
       return formatMarkup(textOf(node.text), channelName);
     case "button":
       return `[${format(node.text)}]`;
+    case "overflow":
+      return `[⋯ ${objsOf(node.options)
+        .map((entry) => format(entry.text))
+        .join(" | ")}]`;
     case "user":
     case "usergroup":
       return `@${userName(textOf(node.user_id ?? node.usergroup_id))}`;
@@ -52,7 +63,12 @@ function formatNode(node: Obj, channelName: ChannelName): string {
     case "image":
       return `(image: ${textOf(node.alt_text)})`;
     case "input":
-      return `${format(node.label)} <${textOf(node.block_id)}>`;
+      return `${format(node.label)} <${textOf(node.block_id)}>${formatControl(objOf(node.element))}`;
+    case "container":
+      return `▸ ${format(node.title)}\n${format(node.child_blocks, "\n").replaceAll(/^(?=.*\S)/gm, "  ┆ ")}`;
+    case "plan":
+      return [textOf(node.title), ...objsOf(node.tasks).map((task) => taskLine(task, format(task.details)))].join("\n");
+    case "data_table":
     case "table":
       return (Array.isArray(node.rows) ? node.rows : []).map((row) => format(row, " | ")).join("\n");
     case "actions":
@@ -67,6 +83,22 @@ function formatNode(node: Obj, channelName: ChannelName): string {
     default:
       return textOf(node.text) + format(node.elements);
   }
+}
+
+/** What a picker holds and offers. */
+function formatControl({ type, options, initial_option, initial_user, initial_value }: Obj): string {
+  const isShort = typeof initial_value === "string" && !initial_value.includes("\n");
+  const initial =
+    textOf(objOf(initial_option).value) || userName(textOf(initial_user)) || (isShort ? initial_value : "");
+  const offered = type === "external_select" ? "search" : objsOf(options).map(formatOption).join(" | ");
+  return `${initial && ` = ${initial}`}${offered && ` (${offered})`}`;
+}
+
+export function formatOption({ text, description }: Obj): string {
+  return [text, description]
+    .map((one) => textOf(objOf(one).text))
+    .filter(Boolean)
+    .join(" · ");
 }
 
 /** Resolves Slack's <…> forms and its three escapes. Source: docs.slack.dev/messaging/formatting-message-text. */

@@ -1,4 +1,5 @@
 // Chooses the local ports of the demo's sign-in. The configuration names them, so this runs before any server.
+import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
 
 export interface SignInAddresses {
@@ -24,16 +25,18 @@ interface Held {
   release(): Promise<void>;
 }
 
+/** Below the ports that the system hands out, so that no other socket gets it between its release and its use. */
+const anyPort = (): number => randomInt(20_000, 32_768);
+
 function holdPort(wanted: number): Promise<Held> {
+  const port = wanted === 0 ? anyPort() : wanted;
   return new Promise((resolve, reject) => {
     const server = createServer();
     server.once("error", (error: NodeJS.ErrnoException) => {
-      if (wanted !== 0 && error.code === "EADDRINUSE") resolve(holdPort(0));
+      if (error.code === "EADDRINUSE") resolve(holdPort(0));
       else reject(error);
     });
-    server.listen(wanted, "127.0.0.1", () => {
-      const address = server.address();
-      const port = typeof address === "object" && address !== null ? address.port : wanted;
+    server.listen(port, "127.0.0.1", () => {
       resolve({ port, release: () => new Promise((done) => server.close(() => done())) });
     });
   });

@@ -1,6 +1,6 @@
 // Fills in missing block ids and action ids as Slack does, and finds elements by them.
 
-import { isObj, objsOf, textOf } from "./read.ts";
+import { isObj, objOf, objsOf, textOf } from "./read.ts";
 import type { Obj } from "./records.ts";
 
 const interactive =
@@ -15,6 +15,7 @@ export function fillIds(blocks: readonly Obj[], newId: () => string): readonly O
   return blocks.map((block) => ({
     ...block,
     block_id: block.block_id ?? newId(),
+    ...(block.type === "container" && { child_blocks: fillIds(objsOf(block.child_blocks), newId) }),
     ...(isObj(block.accessory) && { accessory: withActionId(block.accessory, newId) }),
     ...(isObj(block.element) && { element: withActionId(block.element, newId) }),
     ...((block.type === "actions" || block.type === "context_actions") && {
@@ -30,10 +31,41 @@ export interface Found {
 
 /** Every interactive element of these blocks with the block it stands in. */
 export function elementsOf(blocks: readonly Obj[]): readonly Found[] {
-  return blocks.flatMap((block) =>
-    [block.accessory, block.element, ...objsOf(block.elements)]
-      .filter(isObj)
-      .filter((element) => typeof element.action_id === "string")
-      .map((element) => ({ block, element })),
-  );
+  return blocks
+    .flatMap((block) => [block, ...objsOf(block.child_blocks)])
+    .flatMap((block) =>
+      [block.accessory, block.element, ...objsOf(block.elements)]
+        .filter(isObj)
+        .filter((element) => typeof element.action_id === "string")
+        .map((element) => ({ block, element })),
+    );
+}
+
+/** Joins an overflow menu's action id to the value of one entry. */
+export const entryMark = " > ";
+
+export interface Pressable {
+  readonly blockId: string;
+  readonly actionId: string;
+  readonly label: string;
+  readonly value: string;
+  /** What `click` takes to press it. */
+  readonly id: string;
+}
+
+/** Every button of these blocks, and every entry of their overflow menus. */
+export function pressablesOf(blocks: readonly Obj[]): readonly Pressable[] {
+  return elementsOf(blocks).flatMap(({ block, element }) => {
+    const actionId = textOf(element.action_id);
+    const pressable = ({ text, value }: Obj, id: string): Pressable => ({
+      blockId: textOf(block.block_id),
+      actionId,
+      label: textOf(objOf(text).text),
+      value: textOf(value),
+      id,
+    });
+    if (element.type === "button") return [pressable(element, actionId)];
+    if (element.type !== "overflow") return [];
+    return objsOf(element.options).map((entry) => pressable(entry, actionId + entryMark + textOf(entry.value)));
+  });
 }

@@ -1,4 +1,5 @@
 // The internal context that the local Slack's modules share. start.ts builds it.
+
 import type { Clock } from "./clock.ts";
 import type { Delivery } from "./delivery.ts";
 import type { Faults } from "./faults.ts";
@@ -6,6 +7,7 @@ import type { Uploads } from "./files.ts";
 import type { Hub } from "./hub.ts";
 import type { Log } from "./log.ts";
 import type { Modals } from "./modals.ts";
+import type { SuggestedPrompt } from "./page-protocol.ts";
 import type { Rates } from "./rates.ts";
 import type { CommandSetting, Enterprise, ShortcutSetting } from "./records.ts";
 import type { SignIn } from "./sign-in/sign-in.ts";
@@ -22,6 +24,8 @@ export interface AppSettings {
   readonly scopes: ReadonlySet<string>;
   /** False: every token answers `account_inactive`, as after an uninstall. */
   readonly installed: boolean;
+  /** False: in HTTP mode the manifest has no `message_menu_options_url`, so external selects stay empty. */
+  readonly loadsOptions: boolean;
   /** False: the workspace has no canvases. */
   readonly canvases: boolean;
   /** False: the free plan, which has no user groups. */
@@ -30,6 +34,10 @@ export interface AppSettings {
   readonly uploads: "all" | "images" | "none";
   readonly commands: readonly CommandSetting[];
   readonly shortcuts: readonly ShortcutSetting[];
+  /** Of the agent view; empty for an app without it. */
+  readonly suggestedPrompts: readonly SuggestedPrompt[];
+  /** Types of blocks that the workspace does not have. */
+  readonly refusedBlocks: readonly string[];
   /** Bot events the app subscribes to, by the names of the app manifest (`message.channels`). */
   readonly events: ReadonlySet<string>;
   /** Of "Basic Information": for "Sign in with Slack". */

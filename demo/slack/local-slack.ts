@@ -4,7 +4,7 @@ import type { Clock } from "./clock.ts";
 import type { Fault } from "./faults.ts";
 import type { Hub } from "./hub.ts";
 import type { CallRecord, Violation } from "./log.ts";
-import type { PageState } from "./page-protocol.ts";
+import type { PageState, SuggestedPrompt } from "./page-protocol.ts";
 import type { Person } from "./persons.ts";
 import type {
   Channel,
@@ -67,7 +67,12 @@ export interface AppChange {
   readonly events?: readonly string[];
   readonly commands?: readonly CommandSetting[];
   readonly shortcuts?: readonly ShortcutSetting[];
+  /** Empty: an app without the agent view. */
+  readonly suggestedPrompts?: readonly SuggestedPrompt[];
+  /** Types of blocks that the workspace does not have. */
+  readonly refusedBlocks?: readonly string[];
   readonly requestUrl?: string;
+  readonly loadsOptions?: boolean;
   /** For "Sign in with Slack". */
   readonly redirectUrls?: readonly string[];
 }

@@ -11,6 +11,7 @@ const needs: Readonly<Record<PageAct["kind"], readonly string[]>> = {
   "submit-view": ["as", "viewId"],
   "close-view": ["as", "viewId"],
   shortcut: ["as", "callbackId"],
+  suggest: ["as", "blockId", "actionId", "query"],
   "open-home": ["as"],
   join: ["as", "channel"],
   leave: ["as", "channel"],
@@ -36,6 +37,7 @@ function extrasFit(act: Obj): boolean {
   if (act.kind === "block-action") {
     return isSource(act.from) && texts(act.values) && (act.value === undefined || typeof act.value === "string");
   }
+  if (act.kind === "suggest") return isSource(act.from);
   if (act.kind === "submit-view") return isObj(act.state);
   if (act.kind === "shortcut")
     return act.message === undefined || isSource({ kind: "message", ...(isObj(act.message) && act.message) });

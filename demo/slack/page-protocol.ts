@@ -9,6 +9,7 @@ export interface PageUser {
   readonly title: string;
   readonly color: string;
   readonly isBot: boolean;
+  readonly timeZone?: string;
 }
 
 export interface PageChannel {
@@ -61,6 +62,7 @@ export interface PageState {
   readonly messages: readonly PageMessage[];
   readonly home: HomeView | null;
   readonly commands: readonly { readonly command: string; readonly description: string; readonly usageHint: string }[];
+  readonly suggestedPrompts: readonly SuggestedPrompt[];
   readonly shortcuts: readonly {
     readonly name: string;
     readonly type: "message" | "global";
@@ -74,6 +76,8 @@ export interface PageState {
     readonly where: string;
     readonly text: string;
     readonly why: string;
+    /** Listed under a heading of its own, after the first steps. */
+    readonly isLater?: boolean;
   }[];
   /** Words that may follow `/ops`, for completion: verb, usage and summary. */
   readonly completions: readonly { readonly verb: string; readonly usage: string; readonly summary: string }[];
@@ -113,6 +117,14 @@ export type PageAct =
       readonly value?: string;
       readonly values?: readonly string[];
     }
+  | {
+      readonly kind: "suggest";
+      readonly as: string;
+      readonly from: ActionSource;
+      readonly blockId: string;
+      readonly actionId: string;
+      readonly query: string;
+    }
   | { readonly kind: "submit-view"; readonly as: string; readonly viewId: string; readonly state: ViewStateValues }
   | { readonly kind: "close-view"; readonly as: string; readonly viewId: string }
   | {
@@ -147,4 +159,12 @@ export interface PageActResult {
   readonly ok: boolean;
   readonly problem?: string;
   readonly errors?: Readonly<Record<string, string>>;
+  /** What the app offers for `suggest`. */
+  readonly options?: readonly Readonly<Record<string, unknown>>[];
+}
+
+/** People see its title, and a tap sends its message. */
+export interface SuggestedPrompt {
+  readonly title: string;
+  readonly message: string;
 }

@@ -11,8 +11,8 @@ import type { Channel, Message, StoredFile, User, ViewRecord } from "./records.t
 import { BOT_USER, SLACKBOT, TEAM } from "./seed.ts";
 
 function pageUser(user: User): PageUser {
-  const { id, name, realName, title, color, isBot } = user;
-  return { id, name, realName, title, color, isBot };
+  const { id, name, realName, title, color, isBot, tz } = user;
+  return { id, name, realName, title, color, isBot, timeZone: tz };
 }
 
 export function pageFile(file: StoredFile): PageFile {
@@ -80,7 +80,7 @@ export function pageState(inside: SlackContext, texts: PageTexts, as: string): P
   const me = people.find((user) => user.onPage && (as === "" || user.id === as));
   if (me === undefined) return undefined;
   const mine = [...state.channels.values()].filter((channel) => isListed(channel, me.id));
-  const { commands, shortcuts } = inside.app();
+  const { commands, shortcuts, suggestedPrompts } = inside.app();
   return {
     team: { id: TEAM.id, name: TEAM.name },
     me: pageUser(me),
@@ -90,6 +90,7 @@ export function pageState(inside: SlackContext, texts: PageTexts, as: string): P
     home: homeView(state.homes.get(me.id)),
     commands: commands.map(({ command, description, usageHint }) => ({ command, description, usageHint })),
     shortcuts,
+    suggestedPrompts,
     appConnected: isConnected(inside),
     ...texts,
   };

@@ -1,12 +1,12 @@
 // Lets tests act as a user of the local Slack, with one call for each action.
 import { perform } from "./acts/act.ts";
-import { findElement, placeOf } from "./acts/click.ts";
+import { placeOf } from "./acts/click.ts";
 import { command } from "./acts/command.ts";
 import type { ActOutcome } from "./acts/outcome.ts";
 import { remove } from "./acts/say.ts";
 import { suggest } from "./acts/shortcut.ts";
 import { type Choice, chosen } from "./acts/values.ts";
-import { elementsOf } from "./block-ids.ts";
+import { elementsOf, entryMark } from "./block-ids.ts";
 import type { SlackContext } from "./context.ts";
 import { addFile } from "./files.ts";
 import type { ActionSource, PageAct } from "./page-protocol.ts";
@@ -19,7 +19,7 @@ import { fileJson } from "./wire.ts";
 type Where = { readonly channel: string; readonly ts: string } | "modal" | "home";
 
 /** What is typed into a modal: by action_id or block_id, a value or several. */
-export type Fields = Readonly<Record<string, string | readonly string[]>>;
+type Fields = Readonly<Record<string, string | readonly string[]>>;
 
 export interface Person {
   readonly id: string;
@@ -44,6 +44,7 @@ export interface Person {
   readonly invite: (channel: string, user: string) => Promise<ActOutcome>;
   /** Replaces all text of the channel's canvas. */
   readonly editCanvas: (channel: string, markdown: string) => Promise<ActOutcome>;
+  /** Takes an action id, or the `id` of an overflow menu's entry from `pressablesOf`. */
   readonly click: (
     where: Where,
     actionId: string,
@@ -62,7 +63,8 @@ export interface Person {
   readonly upload: (name: string, content: string | Buffer) => StoredFile;
   readonly suggest: (
     where: Where,
-    actionId: string,
+    /** Its action_id or block_id. */
+    field: string,
     query: string,
   ) => Promise<ActOutcome & { readonly options?: readonly Obj[] }>;
 }
@@ -104,8 +106,11 @@ export function personOf(inside: SlackContext, id: string): Person {
     leave: (channel) => act({ kind: "leave", as: id, channel: channelId(channel) }),
     invite: (channel, user) => act({ kind: "invite", as: id, channel: channelId(channel), user }),
     editCanvas: (channel, markdown) => act({ kind: "edit-canvas", as: id, channel: channelId(channel), markdown }),
-    click: (where, actionId, { blockId = "", ...choice } = {}) =>
-      act({ kind: "block-action", as: id, from: source(where), blockId, actionId, ...choice }),
+    click: (where, pressed, { blockId = "", ...choice } = {}) => {
+      const [actionId = "", ...entry] = pressed.split(entryMark);
+      const picked = entry.length === 0 ? choice : { value: entry.join(entryMark) };
+      return act({ kind: "block-action", as: id, from: source(where), blockId, actionId, ...picked });
+    },
     submit: async (fields = {}) => {
       const view = top();
       const state = typed(inside, view, fields);
@@ -116,14 +121,19 @@ export function personOf(inside: SlackContext, id: string): Person {
     messageShortcut: (callbackId, message) => act({ kind: "shortcut", as: id, callbackId, message }),
     openHome: () => act({ kind: "open-home", as: id }),
     upload: (name, content) => addFile(inside, { name, title: name, user: id, content: Buffer.from(content) }),
-    suggest: async (where, actionId, query) => {
+    suggest: async (where, field, query) => {
       const from = source(where);
       const user = inside.state.users.get(id);
       const place = user === undefined ? undefined : placeOf(inside, user, from);
-      const found = place?.kind === "place" ? findElement(place.blocks, "", actionId) : undefined;
-      return suggest(inside, { as: id, from, blockId: textOf(found?.block.block_id), actionId, query });
+      const found = place?.kind === "place" ? findField(place.blocks, field) : undefined;
+      const [blockId, actionId] = [textOf(found?.block.block_id), textOf(found?.element.action_id) || field];
+      return suggest(inside, { as: id, from, blockId, actionId, query });
     },
   };
+}
+
+function findField(blocks: readonly Obj[], name: string) {
+  return elementsOf(blocks).find(({ block, element }) => element.action_id === name || block.block_id === name);
 }
 
 /** Fields by action_id or block_id, as `state.values` wants them. */
@@ -135,7 +145,7 @@ function typed(
   const elements = elementsOf(objsOf(view.view.blocks));
   const state: Record<string, Record<string, Obj>> = {};
   for (const [name, given] of Object.entries(fields)) {
-    const found = elements.find(({ block, element }) => element.action_id === name || block.block_id === name);
+    const found = findField(objsOf(view.view.blocks), name);
     if (found === undefined) {
       const there = elements.map(({ element }) => textOf(element.action_id)).join(", ");
       throw new Error(`the modal has no field ${name}; it has: ${there}`);

@@ -1,5 +1,6 @@
 // Serves response_url: five replies within thirty minutes, ephemeral by default.
 // Source: docs.slack.dev/interactivity/handling-user-interaction.
+
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { readContent } from "./content.ts";
 import type { SlackContext } from "./context.ts";
@@ -8,6 +9,7 @@ import { readBody, sendJson } from "./http.ts";
 import { edit, post, remove } from "./messages.ts";
 import { objOf, parseJson, textOf } from "./read.ts";
 import type { Obj } from "./records.ts";
+import { refusedBlocksIn } from "./refused-blocks.ts";
 import { BOT_ID, BOT_USER } from "./seed.ts";
 import type { ResponseTarget } from "./tickets.ts";
 import { truthy } from "./web-api/method.ts";
@@ -26,7 +28,8 @@ export async function serveResponseUrl(
   const reply = answer(inside, key, args);
   const status = reply.ok === true ? 200 : 404;
   inside.log.call({ method: "response_url", token: "", args, status, reply });
-  if (reply.ok !== true) inside.log.breach(textOf(reply.error), `response_url ${JSON.stringify(args).slice(0, 200)}`);
+  if (reply.ok !== true && refusedBlocksIn(inside, args).length === 0)
+    inside.log.breach(textOf(reply.error), `response_url ${JSON.stringify(args).slice(0, 200)}`);
   if (applyFaultAfter(fault, exchange, JSON.stringify(reply))) return;
   sendJson(response, status, reply);
 }
@@ -54,6 +57,7 @@ function apply(inside: SlackContext, target: ResponseTarget, args: Obj): Obj {
     remove(inside, ours);
     return { ok: true };
   }
+  if (refusedBlocksIn(inside, args).length > 0) return { ok: false, error: "invalid_blocks" };
   const content = readContent(args);
   if (content.kind === "bad") return { ok: false, error: content.error, errors: content.messages };
   const { text, blocks, attachments } = content;

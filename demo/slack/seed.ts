@@ -116,6 +116,7 @@ export const defaultChannels: readonly Channel[] = [
     members: ["U0ANA0001", "U0BEN0001", "U0CHLOE01", "U0DEV0001", "U0FINN001", BOT_USER, "U0GUEST01"],
     topic: "checkout, ledger, payouts",
   }),
+  channel({ id: "C0SHOP001", name: "shop", members: [...six, BOT_USER], topic: "Try /ops watch shop" }),
   channel({
     id: "C0APPROVE",
     name: "platform-approvals",
@@ -148,3 +149,11 @@ export const defaultShortcuts: readonly ShortcutSetting[] = [
   { name: "Declare an incident", type: "message", callbackId: "declare_incident" },
   { name: "Add to incident timeline", type: "message", callbackId: "mark_message" },
 ];
+
+/** Those of `countersign init --agent-view`. */
+export const defaultPrompts = [
+  { title: "What's broken?", message: "status" },
+  { title: "What waits for approval?", message: "approvals" },
+  { title: "What changed recently?", message: "changes" },
+  { title: "What can I ask?", message: "help" },
+] as const;

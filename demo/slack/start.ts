@@ -16,7 +16,14 @@ import { makeModals } from "./modals.ts";
 import { keepSaved, loadSnapshot } from "./persist.ts";
 import { makeRates, noRates } from "./rates.ts";
 import { route } from "./router.ts";
-import { defaultChannels, defaultCommands, defaultShortcuts, defaultUsergroups, defaultUsers } from "./seed.ts";
+import {
+  defaultChannels,
+  defaultCommands,
+  defaultPrompts,
+  defaultShortcuts,
+  defaultUsergroups,
+  defaultUsers,
+} from "./seed.ts";
 import { makeSignIn } from "./sign-in/sign-in.ts";
 import { makeSockets } from "./sockets.ts";
 import { makeState } from "./state.ts";
@@ -49,10 +56,13 @@ export async function startLocalSlack(options: LocalSlackOptions): Promise<Local
     uploads: "all",
     commands: options.commands ?? defaultCommands,
     shortcuts: options.shortcuts ?? defaultShortcuts,
+    suggestedPrompts: defaultPrompts,
+    refusedBlocks: [],
     events: new Set(allEvents),
     clientId: options.signIn?.clientId ?? "1234567890.1234567890123",
     clientSecret: options.signIn?.clientSecret ?? newSecret(),
     redirectUrls: options.signIn?.redirectUrls ?? [],
+    loadsOptions: true,
     requestUrl: options.http?.requestUrl,
   };
   const sockets = makeSockets({ clock, hub, log, newSecret });

@@ -12,8 +12,10 @@ import type { OutboxListener, SentMessage } from "../core/records/outbox.ts";
 import type { StepUpProof } from "../core/records/request.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../core/secrets/credentials.ts";
+import { makeChangeChecks } from "../dispatch/after-change/checks.ts";
 import { appendAudit } from "../dispatch/append-audit.ts";
 import { plainEvent } from "../dispatch/audit-events.ts";
+import { advanceAutoUndo } from "../dispatch/auto-undo/job.ts";
 import { reportCredential } from "../dispatch/credentials.ts";
 import { askToSignInAgain, replyToSignInAgain } from "../dispatch/decide/expired-groups.ts";
 import type { Deps } from "../dispatch/deps.ts";
@@ -28,6 +30,8 @@ import { recover } from "../dispatch/execute/recover.ts";
 import { mustLeaveAfterGrace } from "../dispatch/execute/shutdown.ts";
 import { handOverWatchers } from "../dispatch/execute/verify.ts";
 import { reportQueued } from "../dispatch/execute/waits.ts";
+import { makeForms } from "../dispatch/forms/port.ts";
+import { handleForm } from "../dispatch/forms/submit.ts";
 import { guard } from "../dispatch/guard.ts";
 import { handle } from "../dispatch/handle.ts";
 import type { CommandDeps, Watchers } from "../dispatch/handling.ts";
@@ -37,17 +41,19 @@ import { handleCardButton } from "../dispatch/press.ts";
 import { hasFallbackIncident } from "../dispatch/privacy/channel-incident.ts";
 import { personRate } from "../dispatch/rate.ts";
 import { makeReadLog } from "../dispatch/read-log.ts";
+import { recordAnnouncement } from "../dispatch/request/announcement.ts";
 import { updateDigests } from "../dispatch/request/digest.ts";
 import { renderHome } from "../dispatch/request/home.ts";
 import { endWithoutGroups } from "../dispatch/request/lost-groups.ts";
 import { notifyDueApprovers } from "../dispatch/request/notify-approvers.ts";
 import { notifyOthers } from "../dispatch/request/notify-others.ts";
-import { adoptPosted, recordPostedCard, sweepCards } from "../dispatch/request/posted-cards.ts";
+import { adoptPosted, recordPostedCard, repostDeletedCard, sweepCards } from "../dispatch/request/posted-cards.ts";
 import { recount } from "../dispatch/request/recount.ts";
 import { transition } from "../dispatch/request/transition.ts";
 import { stopSync } from "../dispatch/syncs/stop.ts";
 import { advanceTemporaryChange } from "../dispatch/temporary/job.ts";
 import { outboxListener } from "../dispatch/undelivered/listener.ts";
+import { recordAnswer, withButtonTokens } from "../dispatch/vote/own-buttons.ts";
 import { openVote, vote } from "../dispatch/vote/vote.ts";
 import { handOverKubeconfig } from "../features/access/hand-over.ts";
 import { actionPorts } from "./ports.ts";
@@ -80,9 +86,11 @@ export interface DispatchOptions {
 
 export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
   const watchers: Watchers = new Map();
+  const checks = makeChangeChecks(deps);
   const handling: CommandDeps = {
     deps,
     watchers,
+    checks,
     portsFor: (person, action) => portsFor(person, action),
     reads: makeReadLog(deps),
     commandRate: personRate("commands", deps.config.limits.commandsPerMinute),
@@ -94,7 +102,7 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
   return {
     handling,
     surface: makeSurface(handling),
-    jobs: jobHandlers(handling),
+    jobs: { ...jobHandlers(handling), "after-change": checks.job },
     waits: (job, behind) => reportQueued(deps, job, behind),
     sent: (sent) => recordPostedCard(deps, sent),
     outbox: outboxListener(deps),
@@ -117,13 +125,15 @@ export function makeDispatch(deps: Deps, options: DispatchOptions): Dispatch {
       const { signal } = stopping;
       behind = Promise.all([
         flushReads(handling, signal),
+        checks.resume(),
         endWithoutGroups(deps, signal),
+        ...deps.features.map(({ run }) => run?.(handling, signal)),
         adoptPosted(deps, signal).then(() => sweepCards(deps, signal)),
       ]);
     },
     async stop() {
       stopping.abort();
-      await Promise.all([behind, handOverWatchers(watchers)]);
+      await Promise.all([behind, checks.stop(), handOverWatchers(watchers)]);
       await handling.reads.flush();
     },
   };
@@ -137,6 +147,10 @@ function makeSurface(handling: CommandDeps): Surface {
   const clickRate = personRate("clicks", votesPerMinute + commandsPerMinute);
   const parse = cachingParser(deps.verbs);
   const guarded = (work: () => Promise<Reply>): Promise<Reply> => guardedReply(deps, work);
+  const withTokens = async ({ account }: Origin, reply: Reply): Promise<Reply> =>
+    reply.kind === "message"
+      ? { ...reply, message: await withButtonTokens(deps, reply.message, account.userId) }
+      : reply;
   return {
     incidentChannels: {
       async isIncidentChannel(channelId) {
@@ -155,7 +169,11 @@ function makeSurface(handling: CommandDeps): Surface {
         ? null
         : guarded(() => handle(handling, input, parsed));
     },
-    command: (input) => guarded(() => handle(handling, input)),
+    forms: makeForms(handling),
+    command: (input) =>
+      guarded(async () =>
+        withTokens(input.origin, await (input.values === undefined ? handle : handleForm)(handling, input)),
+      ),
     openVote: (origin, choice, value, card) =>
       guard(deps, async () => {
         const limited = await clickRate.take(origin.account.userId);
@@ -181,15 +199,20 @@ function makeSurface(handling: CommandDeps): Surface {
         const limited = await clickRate.take(origin.account.userId);
         if (limited !== null) return { kind: "refusal", refusal: limited };
         const person = await personAt(deps, origin, origin.channelId);
-        return isRefusal(person)
-          ? { kind: "refusal", refusal: person }
-          : replyToSignInAgain(deps, person, await handleCardButton(handling, { person, origin, action, value, card }));
+        if (isRefusal(person)) return { kind: "refusal", refusal: person };
+        const reply = await handleCardButton(handling, { person, origin, action, value, card });
+        return replyToSignInAgain(deps, person, await withTokens(origin, reply));
       }),
     home: (account) =>
       guard(deps, async () => {
         const person = await deps.people.person(account.userId);
-        return isRefusal(person) ? person : renderHome(deps, person);
+        return isRefusal(person) ? person : withButtonTokens(deps, await renderHome(handling, person), account.userId);
       }),
+    async answerPosted(place, values, announces) {
+      await guard(deps, () =>
+        announces === undefined ? recordAnswer(deps, place, values) : recordAnnouncement(deps, place, announces),
+      );
+    },
     async postAltered(channelId, ts, how, byUserId) {
       await guard(deps, () => recordAltered(deps, { channelId, ts, how, byUserId }));
     },
@@ -239,11 +262,9 @@ function jobHandlers(handling: CommandDeps): Dispatch["jobs"] {
       return undefined;
     },
     recount: (job) => recount(deps, job),
-    digest: async (job) => {
-      await updateDigests(deps, job);
-      return undefined;
-    },
+    digest: (job) => updateDigests(deps, job),
     timed: (job) => advanceTemporaryChange(deps, job),
+    "auto-undo": (job) => advanceAutoUndo(handling, job),
     "stop-sync": (job) => stopSync(deps, job),
     "freeze-over": async (job) => {
       await recordFreezeEnd(deps, job);
@@ -286,7 +307,10 @@ async function recordAltered(
   const key = await deps.store.outbox.keyOf(altered.channelId, altered.ts);
   if (key === null) return;
   const event = plainEvent("post.altered", { actor: null, channel: altered.channelId, details: { ...altered, key } });
-  await deps.store.transact((tx) => appendAudit(tx, event, deps.channels.audit));
+  await deps.store.transact(async (tx) => {
+    await appendAudit(tx, event, deps.channels.audit);
+    if (altered.how === "deleted") await repostDeletedCard(deps, tx, { key, ts: altered.ts });
+  });
   deps.nudge();
 }
 

@@ -11,6 +11,7 @@ import { incidentsFeature } from "../features/incidents/index.ts";
 import { qualityFeature } from "../features/quality/index.ts";
 import { runbooksFeature } from "../features/runbooks/index.ts";
 import { upgradesFeature } from "../features/upgrades/index.ts";
+import { watchesFeature } from "../features/watches/index.ts";
 
 export const features: readonly Feature[] = [
   accessFeature,
@@ -24,4 +25,5 @@ export const features: readonly Feature[] = [
   qualityFeature,
   canaryFeature,
   upgradesFeature,
+  watchesFeature,
 ];

@@ -14,9 +14,12 @@ import type { PolicyView, Requests } from "../core/ports/requests.ts";
 import type { Tx } from "../core/ports/store.ts";
 import { isApprovedWithRun, isOver, type Request } from "../core/records/request.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { verdictFor } from "../dispatch/after-change/readers.ts";
+import { callOffUndo } from "../dispatch/auto-undo/call-off.ts";
 import { decideAgain } from "../dispatch/decide/decide-again.ts";
 import { decideNow } from "../dispatch/decide/decide-now.ts";
 import { missingApprovalsOf, possibleApprovers } from "../dispatch/decide/eligibility.ts";
+import { limitedClusters } from "../dispatch/decide/limited-clusters.ts";
 import { readableClusters } from "../dispatch/decide/readable-clusters.ts";
 import { readableSystems } from "../dispatch/decide/readable-systems.ts";
 import { typedIn, withIncidents } from "../dispatch/decide/with-incidents.ts";
@@ -28,6 +31,7 @@ import type { CommandDeps, PortsFor, Watchers } from "../dispatch/handling.ts";
 import { entryOf } from "../dispatch/parse/usage.ts";
 import { simulateLive } from "../dispatch/plan/simulate-live.ts";
 import { plannedQuestion } from "../dispatch/planned-question.ts";
+import { remind } from "../dispatch/request/calls.ts";
 import { delegationsPort } from "../dispatch/request/delegations.ts";
 import { asHalted, haltNow } from "../dispatch/request/on-hold.ts";
 import { pastChangesPort } from "../dispatch/request/past-changes.ts";
@@ -60,7 +64,7 @@ export function actionPorts(handling: CommandDeps): PortsFor {
   return (person, action) => {
     const { kind, name, shows = [] } = action;
     const role = kind === "change" ? roleOf(name) : null;
-    const clusters = deps.clusters.as({ kind: "person", person, role });
+    const clusters = limitedClusters(deps, deps.clusters.as({ kind: "person", person, role }), person);
     const ports: Partial<Ports> = {
       ...shared,
       systems: readableSystems(deps, person, { kind, name }),
@@ -103,6 +107,9 @@ function policyView(planner: Pick<CommandDeps, "deps" | "portsFor">): PolicyView
 function becauseLines(request: Request, decision: Decision | Refusal): readonly string[] {
   if (isApprovedWithRun(request))
     return [`It is step “${request.under.step}” of ${request.under.request}, and was approved there.`];
+  if (request.undoes?.isByBreakGlass === true)
+    return [`It is the undo of ${request.undoes.request}, and the use of break-glass there covers it.`];
+  if (request.undoes !== undefined) return [`It is the undo of ${request.undoes.request}, and was approved there.`];
   const { requirement, rules } = request;
   const over = isOver(request);
   const needs = over ? "It needed" : "It needs";
@@ -141,13 +148,17 @@ function requestsPort(deps: Deps, watchers: Watchers): Requests {
       const held = ofAgent === undefined ? null : await haltNow(deps, ofAgent.requester);
       return all.map((request) => asHalted(saying(request), request.requester.agent === undefined ? halted : held));
     },
-    async standing(request) {
+    verdict: (request, reader) => verdictFor(deps, request, reader),
+    remind: (request, by) => remind(deps, request, by),
+    async standing(request, reader) {
       if (request.isUnreadable === true) return unreadable(request);
-      const waiting = await missingApprovalsOf(deps.people, request);
+      const waiting = await missingApprovalsOf(deps.people, request, reader);
       const decision = await decideAgain(deps, request, request.plan);
       return { ...waiting, because: becauseLines(request, decision).join("\n") };
     },
     async cancel(id, by, reason) {
+      const calledOff = await callOffUndo(deps, id, { by, reason });
+      if (calledOff !== null && (isRefusal(calledOff) || calledOff.state !== "verifying")) return calledOff;
       const also = async (tx: Tx, request: Request): Promise<null> => {
         for (const feature of deps.features) await feature.onCancel?.(deps, tx, request, by);
         return null;

@@ -63,6 +63,7 @@ function settingsOf({ config, secrets }: AppContext, pictures: Pictures): SlackS
     port: config.http.port,
     host: config.http.host,
     command: config.command,
+    blocks: config.slackBlocks,
     maxFileBytes: config.limits.manifestBytes,
     draw: (picture) => pictures.draw(picture),
   };

@@ -1,6 +1,6 @@
 // Defines what each kind of change must say about itself: its name, its digest and its card.
 import type { Json, JsonObject } from "../core/json/json.ts";
-import type { Part } from "../core/messages/message.ts";
+import type { Piece } from "../core/messages/message.ts";
 import type { Place } from "../core/policy/policy.ts";
 import type { RiskFact } from "../core/policy/risk.ts";
 
@@ -36,7 +36,7 @@ export interface ChangeView {
 /** Either a titled list of lines, shown together with those of other changes, or separate card parts. */
 export type ChangeCardContent =
   | { readonly kind: "lines"; readonly title: string; readonly lines: readonly string[] }
-  | { readonly kind: "parts"; readonly parts: readonly Part[] };
+  | { readonly kind: "parts"; readonly parts: readonly Piece[] };
 
 export interface ChangePlaceContext {
   readonly environmentOf: (cluster: string) => string;

@@ -2,7 +2,7 @@
 
 import type { Json } from "../core/json/json.ts";
 import { isEviction } from "../core/kube/kube.ts";
-import type { Part } from "../core/messages/message.ts";
+import type { Piece } from "../core/messages/message.ts";
 import type { ObjectChange } from "../core/records/object-change.ts";
 import { visible } from "../core/text/visible.ts";
 import { formatOperation } from "../kubernetes/gitops/operation.ts";
@@ -34,7 +34,7 @@ function wholeValue(value: unknown): string {
   return visible(typeof value === "string" && value !== "" ? value : JSON.stringify(value));
 }
 
-export function moreInDiff(hidden: number): Part {
+export function moreInDiff(hidden: number): Piece {
   return {
     kind: "text",
     icon: "warn",

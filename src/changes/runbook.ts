@@ -4,7 +4,7 @@ import { backAt } from "../core/cron/times.ts";
 import { clockText, weekdayOf } from "../core/cron/wall-clock.ts";
 import { shortDigest } from "../core/json/digest.ts";
 import { type Json, type JsonObject, mapAt } from "../core/json/json.ts";
-import type { Part, Text } from "../core/messages/message.ts";
+import type { Piece, Text } from "../core/messages/message.ts";
 import { time } from "../core/messages/message.ts";
 import { plainTime } from "../core/messages/plain-text.ts";
 import type { Place } from "../core/policy/policy.ts";
@@ -113,7 +113,7 @@ function stepInFull(step: ApprovedStep, position: number): readonly string[] {
   return ["", ...stepLines(step, position), ...details.map((line) => `   ${visible(line)}`)];
 }
 
-function runbookCardParts({ steps, values, account, runbook, repeat }: RunbookChange): readonly Part[] {
+function runbookCardParts({ steps, values, account, runbook, repeat }: RunbookChange): readonly Piece[] {
   const given = Object.entries(values).map(([name, value]) => visible(`${name}=${value}`));
   const version = runbook === null ? "" : `Runbook ${runbook.name}, version ${visible(runbook.version)}. `;
   const more =

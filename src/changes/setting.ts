@@ -2,7 +2,7 @@
 
 import { digestOf } from "../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, mapAt, numberAt } from "../core/json/json.ts";
-import { type Part, time } from "../core/messages/message.ts";
+import { type Piece, time } from "../core/messages/message.ts";
 import type { RiskFact } from "../core/policy/risk.ts";
 import { isHalt } from "../core/records/halt.ts";
 import type { SettingChange } from "../core/records/plan.ts";
@@ -38,7 +38,7 @@ export function settingView(change: SettingChange): ChangeView {
 }
 
 /** The attached diff has the full change. */
-function partsOf(change: SettingChange): readonly Part[] {
+function partsOf(change: SettingChange): readonly Piece[] {
   if (isHalt(change.setting))
     return [{ kind: "text", text: [`Setting ${change.setting}: ${change.after === null ? "off" : "on"}`] }];
   if (change.item !== undefined) return [itemPart(change)];
@@ -46,13 +46,13 @@ function partsOf(change: SettingChange): readonly Part[] {
     .split("\n")
     .filter((line) => /^[-+](?![-+]{2} )/.test(line));
   const shown = lines.slice(0, settingLinesShown);
-  const parts: Part[] = [{ kind: "code", text: shown.map(visible).join("\n") || "no line changes" }];
+  const parts: Piece[] = [{ kind: "code", text: shown.map(visible).join("\n") || "no line changes" }];
   if (lines.length > shown.length) parts.push(moreInDiff(lines.length - shown.length));
   return parts;
 }
 
 /** The card's title names the subject. The end time appears in each reader's time zone. */
-function itemPart({ setting, item, after }: SettingChange): Part {
+function itemPart({ setting, item, after }: SettingChange): Piece {
   const says = `Setting ${setting}/${item}: ${after === null ? "off" : "on"}`;
   const until = numberAt(after, 0, "until");
   return { kind: "text", text: until === 0 ? [says] : [says, " until ", time(until)] };

@@ -2,7 +2,7 @@
 // Values are escaped so that none can pass for another line.
 import { digestOf } from "../core/json/digest.ts";
 import { isJsonObject, type Json, type JsonObject, mapAt, textAt } from "../core/json/json.ts";
-import type { Part } from "../core/messages/message.ts";
+import type { Piece } from "../core/messages/message.ts";
 import type { EffectChange } from "../core/records/plan.ts";
 import { escapeOf, visible } from "../core/text/visible.ts";
 import type { EffectView } from "./change-view.ts";
@@ -20,7 +20,7 @@ export function statementView({ input }: EffectChange): Partial<EffectView> {
   const lines = parameterLines(parameters);
   const ownDigest = `${caller} adds a digest of its own, which the bot can't check against these parameters: ${digest}`;
   const risk = textAt(input, "risk");
-  const parts: Part[] = [
+  const parts: Piece[] = [
     {
       kind: "text",
       icon: risk === "low" || risk === "medium" ? risk : "high",

@@ -48,6 +48,7 @@ import { checkScopes } from "./doctor/scopes.ts";
 import { checkStore } from "./doctor/store.ts";
 import { checkSystems } from "./doctor/systems.ts";
 import { checkTokens } from "./doctor/tokens.ts";
+import { checkWatches } from "./doctor/watches.ts";
 import { checkWebhook } from "./doctor/webhook.ts";
 import { checkCards, checkPlan, checkUploads } from "./doctor/workspace.ts";
 import { openLog } from "./log.ts";
@@ -165,6 +166,7 @@ const checks: readonly (readonly [what: string, check: Check, part?: DoctorPart]
   ["addresses for people", checkPublicServers, "clusters"],
   ["impersonation", checkImpersonation, "clusters"],
   ["accounts", checkAccounts, "clusters"],
+  ["watches", checkWatches, "clusters"],
   ["Helm", checkHelm, "clusters"],
   ["clocks", checkClocks, "clusters"],
   ["data directory", checkStore, "directories"],

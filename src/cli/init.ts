@@ -40,6 +40,7 @@ const options = {
   config: { type: "string" },
   kubeconfig: { type: "string" },
   link: { type: "boolean" },
+  "agent-view": { type: "boolean" },
   "no-input": { type: "boolean" },
   overwrite: { type: "boolean" },
   "allow-lockout": { type: "boolean" },
@@ -52,6 +53,7 @@ export const init: CliRun = async (argv, env) => {
     config: file,
     kubeconfig = null,
     link,
+    "agent-view": hasAgentView = false,
     "no-input": noInput,
     overwrite,
     "allow-lockout": allowLockout = false,
@@ -62,12 +64,12 @@ export const init: CliRun = async (argv, env) => {
     noInput !== true && process.stdin.isTTY === true && process.stdout.isTTY === true,
   );
   if (link === true) {
-    questions.print(appLink());
+    questions.print(appLink(hasAgentView));
     return 0;
   }
   try {
     const draft = await openDraft(questions, configFile(file, env));
-    const workspace = await openWorkspace(questions, draft, env);
+    const workspace = await openWorkspace(questions, draft, env, hasAgentView);
     const run = { questions, draft, workspace, kubeconfig, env, allowLockout };
     const afterWriting = await (draft.config.isNew ? setUp(run) : add(run));
     questions.refuseUnusedFlags();

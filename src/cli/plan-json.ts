@@ -34,5 +34,6 @@ function decisionJson(decision: Decision): JsonObject {
 }
 
 export function undoText(plan: Plan): string {
+  if (plan.undoIfWorse !== undefined) return `by itself, if it gets worse: ${plan.undoIfWorse.title}`;
   return plan.undo.kind === "command" ? plan.undo.says : `none: ${plan.undo.because}`;
 }

@@ -6,10 +6,11 @@ import { catalogueManifests, grantedRoles } from "../features/access/model/manif
 import { type BotAccount, type ListedKind, rbacObjects } from "../kubernetes/rbac.ts";
 import { accountObjects } from "../kubernetes/rbac-accounts.ts";
 import { ownRbacObjects } from "../kubernetes/rbac-own.ts";
+import { watchAccountObjects, watchesUser, watchTriggerObjects } from "../kubernetes/rbac-watches.ts";
 import { exactYaml } from "../kubernetes/yaml-text.ts";
 import { UsageError } from "./args.ts";
 import { type Rights, rbacSummary } from "./rbac-summary.ts";
-import { basicReads, verbRightsIn } from "./rbac-verbs.ts";
+import { basicReads, verbRightsIn, watchReads } from "./rbac-verbs.ts";
 
 /** The flags of `countersign rbac`. */
 export interface RbacOptions {
@@ -30,10 +31,15 @@ export interface RbacOptions {
 /** YAML for `kubectl apply` or the chart's `rbac.objects`. Throws a `UsageError` for a wrong kind or unlisted groups. */
 export function rbacManifest(config: Config, cluster: ClusterConfig, options: RbacOptions): string {
   const rights = rightsOf(config, cluster, options);
+  const hasChannels = config.watches.channels.length > 0;
   const objects = [
     ...catalogueManifests(config.access),
     ...(cluster.impersonation === undefined ? ownRbacObjects(rights) : rbacObjects(rights)),
     ...accountObjects(config, rights),
+    ...(config.accounts.some(({ user }) => user === watchesUser)
+      ? watchAccountObjects(watchReads(), rights.namespaces)
+      : []),
+    ...(hasChannels || config.watches.account !== undefined ? watchTriggerObjects(rights.bot, hasChannels) : []),
   ];
   return rbacSummary(config, cluster, rights) + objects.map(compactYaml).join("---\n");
 }

@@ -5,6 +5,7 @@ import { counted } from "../core/text/plural.ts";
 import { merged, type RbacInput, writeRules } from "../kubernetes/rbac.ts";
 import type { Rule } from "../kubernetes/rbac-objects.ts";
 import type { OwnRbacInput } from "../kubernetes/rbac-own.ts";
+import { watchesUser } from "../kubernetes/rbac-watches.ts";
 import { kindText, type VerbRights } from "./rbac-verbs.ts";
 
 export type Rights = Omit<RbacInput & OwnRbacInput, "verbs"> & {
@@ -19,6 +20,8 @@ export function rbacSummary(config: Config, cluster: ClusterConfig, rights: Righ
   const { bot, listed } = rights;
   const writing = rights.verbs.filter((verb) => writesOf(verb, rights).length > 0);
   const written = resourcesOf(writing.flatMap((verb) => writesOf(verb, rights)));
+  const hasWatches = config.accounts.some(({ user }) => user === watchesUser);
+  const ofWatches = hasWatches ? ` ${watchesUser} may read what diagnose reads, logs included, and no Secrets.` : "";
   const lines = [
     `Countersign's rights in cluster ${cluster.name}, printed by countersign rbac; apply with kubectl apply -f -`,
     `Who: ${bot.kind === "User" ? `the user ${bot.name}` : `the service account ${bot.namespace}/${bot.name}`}.`,
@@ -28,7 +31,7 @@ export function rbacSummary(config: Config, cluster: ClusterConfig, rights: Righ
     `Writes: ${written.length === 0 ? "nothing." : `${written.join(", ")}. ${whoWrites(rights, isOwn)}`}`,
     `Other kinds: ${listed.length === 0 ? "none. List what apply and delete may work on with --kinds" : `apply, delete and Helm, where the policy allows them, work on ${listed.map(kindText).join(", ")}`}.`,
     `Secrets: ${secrets(cluster, rights)}`,
-    `Impersonation: ${impersonation(config, rights, isOwn)}`,
+    `Impersonation: ${impersonation(config, rights, isOwn)}${ofWatches}`,
     "Print it again after an upgrade, and when the policy allows more verbs or roles, accounts or groups change. countersign doctor says when.",
   ];
   // A line break in a flag must not end the comment.

@@ -3,7 +3,7 @@
 import { matchesWildcard } from "../approvals/policy/glob.ts";
 import { rulesLettingIn } from "../approvals/policy/may-ever.ts";
 import { verbs } from "../commands/index.ts";
-import { alwaysRead, isClusterScoped, isHelmVerb, readsListed, readsOf } from "../commands/reads.ts";
+import { alwaysRead, isClusterScoped, isHelmVerb, readByWatches, readsListed, readsOf } from "../commands/reads.ts";
 import type { ClusterConfig, Config } from "../core/config/config.ts";
 import { listAt } from "../core/json/json.ts";
 import { roleOf } from "../core/kube/role.ts";
@@ -91,5 +91,8 @@ function readRule(text: string): ReadRule {
     isClusterScoped: isClusterScoped(kind),
   };
 }
+
+/** What the topics of watches read. It includes no Secrets. */
+export const watchReads = (): readonly ReadRule[] => [...new Set([...alwaysRead, ...readByWatches])].map(readRule);
 
 export const basicReads: readonly ReadRule[] = alwaysRead.map(readRule);

@@ -15,9 +15,10 @@ import { drillVerbs } from "./drills/index.ts";
 import { emergencies } from "./emergencies/index.ts";
 import { gitOpsVerbs } from "./gitops/index.ts";
 import { helmVerbs } from "./helm/index.ts";
-import { help } from "./help.ts";
+import { help } from "./help/help.ts";
 import { incidentVerbs } from "./incidents/index.ts";
 import { people } from "./people/index.ts";
+import { withPhrases } from "./phrases/index.ts";
 import { qualityVerbs } from "./quality/index.ts";
 import { queryClusterVerbs } from "./query-clusters/index.ts";
 import { auditVerbs } from "./record/index.ts";
@@ -30,6 +31,7 @@ import { sparkVerbs } from "./spark/index.ts";
 import { trafficVerbs } from "./traffic/index.ts";
 import { type VerbGroup, withUniqueVerbNames } from "./unique-names.ts";
 import { upgradeVerbs } from "./upgrades/index.ts";
+import { watchVerbs } from "./watches/index.ts";
 
 /** The port through which a built-in verb queries external systems. */
 const ports: Readonly<Record<string, "logs" | "traces">> = { search: "logs", traces: "traces" };
@@ -81,11 +83,12 @@ export const verbGroups: readonly VerbGroup[] = withUniqueVerbNames([
   queryClusterVerbs,
   sparkVerbs,
   qualityVerbs,
+  watchVerbs,
   ...systems.filter((system) => system.verbs.length > 0),
   { title: "Help", verbs: [help] },
 ] as unknown as readonly VerbGroup[]).map((group) => ({
   ...group,
-  verbs: group.verbs.map(withPlotMarks).map(withRolloutNote),
+  verbs: group.verbs.map(withPlotMarks).map(withRolloutNote).map(withPhrases),
 }));
 
 const all = verbGroups.flatMap((group) => group.verbs);

@@ -85,6 +85,8 @@ const diagnosed = [
   "leases.coordination.k8s.io",
 ];
 
+export const readByWatches: readonly Resource[] = [...diagnosed, ...backups];
+
 /** What a verb reads besides its targets, the kinds that it shows and those that it writes. */
 const further: Readonly<Record<string, readonly Resource[]>> = {
   status: [...rollouts, ...jobs, ...spark],
@@ -98,6 +100,7 @@ const further: Readonly<Record<string, readonly Resource[]>> = {
   top: usage,
   "who-can": roles,
   drain: jobs,
+  watch: ["cronjobs.batch"],
   rollouts,
   promote: rollouts,
   abort: rollouts,

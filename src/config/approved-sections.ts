@@ -13,6 +13,7 @@ const wholeSections: readonly string[] = [
   "groups",
   "accounts",
   "reports",
+  "watches",
   "onCall",
   "policy",
   "access",
@@ -55,7 +56,7 @@ export function completeApprovedParts(parts: JsonObject, file: JsonObject): Json
   if (!isIncomplete(parts)) return parts;
   const own = ["groups", "onCall", "policy", "breakglass", "accounts", "reports", "runbooks", "schedules", "incidents"];
   const leftOpen = Object.entries(partsNeedingApproval(file)).filter(
-    ([name]) => !own.includes(name) && name !== "agents",
+    ([name]) => !own.includes(name) && name !== "agents" && name !== "watches",
   );
   return { ...Object.fromEntries(leftOpen), ...parts };
 }

@@ -16,6 +16,7 @@ import { incidentProblems } from "./sections/incidents.ts";
 import { reportProblems } from "./sections/reports.ts";
 import { runbookProblems, type StepCommand } from "./sections/runbooks/checks.ts";
 import { yamlPitfallProblems } from "./sections/runbooks/value-checks.ts";
+import { watchProblems } from "./sections/watches.ts";
 import { slipsIn, withCauses } from "./slips.ts";
 import { withSuggestion } from "./suggestion.ts";
 import { configOf } from "./typed.ts";
@@ -127,6 +128,7 @@ function analyzeConfig(
       ...ofFile,
       ...crossSectionProblems(config),
       ...reportProblems(config, plain(checkReportCommand)),
+      ...watchProblems(config),
       ...incidentProblems(config, plain(checkChecklistCommand)),
       ...runbookProblems(config, stepCommand && ((command) => ambiguous(command) ?? stepCommand(command))),
       ...ofMeaning(false),

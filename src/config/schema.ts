@@ -7,6 +7,7 @@
 import * as s from "../core/config/settings.ts";
 import { access } from "./sections/access.ts";
 import { accounts } from "./sections/accounts.ts";
+import { afterChange } from "./sections/after-change.ts";
 import { agents } from "./sections/agents.ts";
 import { need } from "./sections/approvals.ts";
 import { breakGlass } from "./sections/break-glass.ts";
@@ -25,12 +26,17 @@ import { prices } from "./sections/prices.ts";
 import { reports } from "./sections/reports.ts";
 import { retention } from "./sections/retention.ts";
 import { runbooks, schedules } from "./sections/runbooks/runbooks.ts";
+import { watches } from "./sections/watches.ts";
 
 export const configuration = s.object("The one configuration file.", ["clusters", "channels", "policy", "audit"], {
   command: s.kind<string>({ type: "string", pattern: "^/[a-z0-9_-]{1,31}$" })("The slash command.", {
     default: "/ops",
     examples: ["/ops"],
   }),
+  slackBlocks: s.choice(["auto", "basic"])(
+    "`auto`: folded details, steps and sortable lists, where Slack takes them. `basic`: the same content in older blocks.",
+    { default: "auto" },
+  ),
   dataDirectory: s.file("Where the bot keeps its database and keys.", { default: "./.countersign" }),
   database,
   clusters,
@@ -41,12 +47,14 @@ export const configuration = s.object("The one configuration file.", ["clusters"
   onCall,
   accounts,
   reports,
+  watches,
   runbooks,
   runbooksFrom: s.file(
     "A directory, relative to this file, with one runbook in each `*.yaml` or `*.yml`. They join `runbooks`, so a changed file counts only after `policy apply`. Hidden files and subdirectories are not read.",
   ),
   schedules,
   incidents,
+  afterChange,
   prices,
   policy,
   access,

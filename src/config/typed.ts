@@ -20,6 +20,7 @@ import { pricesConfig } from "./sections/prices.ts";
 import { reportConfigs } from "./sections/reports.ts";
 import { retentionConfig } from "./sections/retention.ts";
 import { runbookOf } from "./sections/runbooks/runbooks.ts";
+import { defaultWatchLimit } from "./sections/watches.ts";
 import { withOldNames } from "./walk-schema.ts";
 
 /** Expects a file that passed the schema. The other checks may still find problems in it. */
@@ -42,11 +43,13 @@ export function configOf(file: JsonObject, more: readonly Section[] = []): Confi
     file,
     policySource,
     command,
+    slackBlocks: read.slackBlocks,
     dataDirectory,
     channels,
     audit,
     http,
     limits,
+    afterChange: read.afterChange,
     clusters: identity === undefined ? clusters.map(withoutSignIn) : clusters,
     access,
     policy: { ...policy, digest: digestOfAll(policy.digest, withOldNames(configSchemaWith(more), policySource)) },
@@ -54,6 +57,7 @@ export function configOf(file: JsonObject, more: readonly Section[] = []): Confi
     onCall: onCallConfig(read.onCall),
     accounts: read.accounts,
     reports: reportConfigs(read.reports, timeZone),
+    watches: read.watches ?? { channels: [], limit: defaultWatchLimit },
     incidents: { timeZone, ...read.incidents },
     prices: pricesConfig(
       read.prices,

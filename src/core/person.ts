@@ -90,7 +90,13 @@ export interface Person {
   /**
    * For a configured account: its user and groups in every cluster. It writes only in a step that it runs for a person.
    */
-  readonly runsAs?: { readonly user: string; readonly groups: readonly string[]; readonly isStep?: true };
+  readonly runsAs?: {
+    readonly user: string;
+    readonly groups: readonly string[];
+    readonly isStep?: true;
+    /** Slack ids. In clusters it reads only what one of these people may read too. */
+    readonly readsFor?: readonly string[];
+  };
   /** The agent that asks with this person's token; absent where they ask themselves. */
   readonly agent?: Agent;
 }

@@ -29,6 +29,7 @@ export const refusalCodes = {
   "no-such-revision": "There is no such revision.",
   "already-done": "The goal of a waiting request was reached after it was requested.",
   "already-so": "There is nothing to change.",
+  "no-exact-undo": "The bot can't undo the change by itself, and `--undo-if-worse` or a rule asks for that.",
   paused: "The rollout is paused.",
   "owner-reverts": "Argo CD or Flux would revert the change within seconds.",
   "sync-window": "A sync window of the Argo CD project blocks the sync.",
@@ -74,6 +75,11 @@ export const refusalCodes = {
   "private-incident": "Only the members of the incident's channel can see or change it.",
   "no-such-system": "No such outside system is configured.",
   "no-such-caller": "The token belongs to no caller of the approval service.",
+  // Watches
+  "no-watch-account": "The configuration names no account for the channel's watches.",
+  "bad-channel": "The bot can't post in the channel.",
+  "no-such-watch": "The channel has no such watch.",
+  "too-many-watches": "The limit on the number of watches is reached.",
   // Temporary access
   "no-such-role": "No role has that name.",
   "no-such-grant": "There is no such grant.",
@@ -111,7 +117,7 @@ export const refusalCodes = {
   "already-voted": "The person has already voted like this.",
   "no-vote": "There is no vote to withdraw.",
   "execution-started": "The change has already started.",
-  "forged-vote": "The vote did not come from the request's own card.",
+  "forged-vote": "The button or form was not made by the bot.",
   "plan-drifted": "The change is no longer what was approved.",
   "breakglass-forbidden": "Break-glass is not allowed for this, or not for this person.",
   "breakglass-denied": "Somebody denied the request, so break-glass can't run it.",

@@ -16,11 +16,17 @@ export interface Refusal {
   readonly byOthers?: true;
   /** For `not-a-member`: the account is deactivated or does not exist, so no message reaches it. */
   readonly isDeactivated?: true;
+  /** For `not-a-member`: the account is an app's, not a person's. */
+  readonly isBot?: true;
   /** Choices that would be right, e.g. the targets that match: a surface may show them as a menu. */
   readonly choices?: readonly Choice[];
+  /** Nothing is wrong: the text was not exact, and `choices` are the commands that it may stand for, if any. */
+  readonly isOffer?: true;
   /** Ways to fix the typed command, for code that lacks its text: parameter → new value, or null to leave it out. */
   readonly instead?: readonly Readonly<Record<string, string | null>>[];
   readonly wrongFlag?: WrongFlag;
+  /** Of a submitted form: field → what to show under it. */
+  readonly atFields?: Readonly<Record<string, string>>;
   /** For `field-conflict`: each field, and the manager that owns it. */
   readonly conflicts?: readonly FieldConflict[];
   /** For `cluster-rejects`: what is wrong with which field. The message says it too. */

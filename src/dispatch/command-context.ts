@@ -30,6 +30,7 @@ export async function commandContextOf(
     requestedAt: deps.clock.now(),
     isShared: parsed.share || (incident !== null && !isStale && action.kind !== "own" && isAnsweredToAll(action.name)),
     isPressed: origin.surface === "button",
+    isForProgram: origin.surface === "agent",
     withIncident: (id) => escapedText(commandText(action, { ...typed, incident: id })),
     ...(incident === null ? {} : { incident }),
     ...(message === undefined ? {} : { message }),

@@ -61,6 +61,8 @@ export interface Feature {
 
   /** Finishes what an earlier process left. */
   readonly start?: (deps: Deps) => Done;
+  /** Runs in the background on every replica, from the start until the signal aborts. It must not reject. */
+  readonly run?: (handling: CommandDeps, signal: AbortSignal) => Done;
   /** Called at the start, and after each accepted change of the configuration. */
   readonly onConfig?: (deps: Pick<Deps, "store" | "clock" | "systems" | "inForce">) => Done;
 
@@ -102,8 +104,8 @@ export interface Feature {
   /** Somebody joined, left, pinned, edited or deleted in a channel that the bot created. */
   readonly onChatEvent?: (handling: CommandDeps, event: ChatEvent) => Done;
   /** Slack has refused a message to this channel for good. Can throw `TryLater`. */
-  readonly onUndelivered?: (deps: Deps, channelId: string) => Done;
-  /** Returns the parts at the top of App Home. `mayRead` asks the policy about a verb. */
+  readonly onUndelivered?: (deps: Deps, channelId: string, reason: string) => Done;
+  /** Returns parts of App Home: what is broken, for its top, and buttons, for its end. `mayRead` asks the policy about a verb. */
   readonly home?: (deps: Deps, mayRead: (verb: string) => boolean) => Promise<readonly Part[]>;
   /** Lists what ends by itself, for `/ops temporary`. */
   readonly temporary?: (deps: Deps) => Promise<readonly TemporaryThing[]>;

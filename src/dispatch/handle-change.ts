@@ -3,36 +3,49 @@
 import { frozenBy } from "../approvals/freezes/manual-freezes.ts";
 import { decidePolicy } from "../approvals/policy/policy.ts";
 import { formatInitialNeed } from "../approvals/quorum/format-need.ts";
+import { reviewButtons } from "../changes/render/review.ts";
 import { newRequestId } from "../core/ids.ts";
+import { buttonRow } from "../core/messages/notice.ts";
 import { asDiff, type Decision, type Freeze, type Policy, type Question } from "../core/policy/policy.ts";
 import type { Reply } from "../core/ports/surface.ts";
 import { formatRequester } from "../core/records/agent.ts";
+import { undoIfWorseParam } from "../core/records/auto-undo.ts";
 import { changesOnlySettings, type Plan, settingChanges } from "../core/records/plan.ts";
 import type { Request } from "../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
+import { noUndoOfVerb } from "../core/verbs/undo-if-worse.ts";
 import { appendAudit } from "./append-audit.ts";
 import { plainEvent } from "./audit-events.ts";
 import { policyWithFreezes } from "./decide/decide-now.ts";
+import { lacksUndo, undoDemanded, unmetUndoRule } from "./decide/demanded-undo.ts";
 import { missingApprovalsOf } from "./decide/eligibility.ts";
 import { withPolicyCause } from "./decide/missing-setup.ts";
 import { typedIn, withIncidents } from "./decide/with-incidents.ts";
 import { deniedCommand } from "./handle-read.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
+import { findCause } from "./lookups/find-cause.ts";
 import { commandText } from "./parse/command-text.ts";
 import { conflictForm } from "./parse/forms.ts";
+import type { Invoked } from "./parse/invoke.ts";
 import { lockedChanges } from "./plan/lock-keys.ts";
 import { questionAbout } from "./plan/question.ts";
 import { privacyOf } from "./privacy/commands.ts";
 import { reasonOutside } from "./privacy/messages.ts";
 import { recordedRefusal, refusal } from "./refused.ts";
-import { askedBeforeMessage, askedMessage, duplicateMessage } from "./render/card.ts";
+import { askedMessage } from "./render/card.ts";
 import { dryRunMessage } from "./render/plan.ts";
+import { askedBeforeMessage, duplicateMessage, sharedRepeatMessage } from "./render/repeated.ts";
 import { authorsOf } from "./request/authors.ts";
 import { createRequest } from "./request/create.ts";
 import { haltNow } from "./request/on-hold.ts";
 import { planTyped } from "./rollback-via-owner.ts";
 
-export async function handleChange(handling: CommandDeps, understood: ResolvedCommand): Promise<Reply> {
+/** `demandedBy`: the rule for which `--undo-if-worse` was added to the command. */
+export async function handleChange(
+  handling: CommandDeps,
+  understood: ResolvedCommand,
+  demandedBy?: string,
+): Promise<Reply> {
   const { deps } = handling;
   const { parsed, person, ports, input } = understood;
   const locked = deps.checkChangesAllowed();
@@ -43,8 +56,13 @@ export async function handleChange(handling: CommandDeps, understood: ResolvedCo
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
   const { invoked, plan } = await planTyped(handling, understood.invoked, { commandContext, digestKey });
   const where = { userId: person.account.userId, person, input };
+  if (isRefusal(plan) && demandedBy !== undefined)
+    return recordedRefusal(handling, parsed, where, { ...plan, ...undoDemanded(demandedBy, plan.message) });
   if (isRefusal(plan)) {
-    const isIncomplete = plan.code === "missing-argument" && input.origin.surface !== "form";
+    const meant = await understood.otherReading?.(plan.code);
+    if (meant) return meant;
+    const isIncomplete =
+      plan.code === "missing-argument" && (input.origin.surface !== "form" || input.values !== undefined);
     const form = isIncomplete
       ? await invoked.action.form?.(ports, invoked.args, { ...commandContext, reason: parsed.reason })
       : undefined;
@@ -76,6 +94,10 @@ export async function handleChange(handling: CommandDeps, understood: ResolvedCo
   const policy = await policyWithFreezes(deps, question);
   if (isRefusal(policy)) return recordedRefusal(handling, parsed, where, policy);
   const decision = decidePolicy(policy, question);
+  const demanding = decision.kind === "deny" ? null : unmetUndoRule(policy, question, plan);
+  if (demanding !== null && (demandedBy !== undefined || !(undoIfWorseParam in invoked.action.params)))
+    return recordedRefusal(handling, parsed, where, lacksUndo(demanding, plan, noUndoOfVerb(invoked.action).message));
+  if (demanding !== null) return handleChange(handling, { ...understood, invoked: withUndoFlag(invoked) }, demanding);
   const frozen = parsed.dryRun ? frozenBy(policy, question) : null;
   if (parsed.dryRun && (decision.kind !== "deny" || mayDiff(policy, question)))
     return dryRun(handling, understood, { plan, decision, frozen });
@@ -109,6 +131,7 @@ export async function handleChange(handling: CommandDeps, understood: ResolvedCo
     deliveryKey: input.origin.deliveryKey,
     proposal: input.proposal,
     isTyped: true,
+    findCause: () => findCause(handling, understood),
   });
   if (isRefusal(request)) return recordedRefusal(handling, parsed, where, request);
   if ("waiting" in request)
@@ -118,11 +141,18 @@ export async function handleChange(handling: CommandDeps, understood: ResolvedCo
     const { first } = request;
     const isOwn = first.requester.userId === where.userId && first.requester.agent?.client === person.agent?.client;
     if (!isOwn && person.agent !== undefined) return recordedRefusal(handling, parsed, where, notProposedTwice(first));
+    if (isPublic && person.agent === undefined) {
+      const message = sharedRepeatMessage(first, { isOwn, link: deps.linkTo(first.card) });
+      return { kind: "message", message, audience: "channel", request: first.id };
+    }
     const waiting = await missingApprovalsOf(deps.people, first);
     const render = isOwn ? askedBeforeMessage : duplicateMessage;
+    const said = render(first, { missing: waiting.missing, link: deps.linkTo(first.card) });
+    const mayVote = waiting.eligible.some(({ userId }) => userId === where.userId);
+    const review = buttonRow(mayVote && person.agent === undefined ? reviewButtons(first) : []);
     return {
       kind: "message",
-      message: render(first, { missing: waiting.missing, link: deps.linkTo(first.card) }),
+      message: { ...said, parts: [...said.parts, ...review] },
       audience: isPublic ? "channel" : "asker",
       request: first.id,
     };
@@ -135,9 +165,19 @@ export async function handleChange(handling: CommandDeps, understood: ResolvedCo
       standing: { ...waiting, because: "" },
       approvalsChannel: request.card.channelId,
       halted: changesOnlySettings(request.plan) ? null : await haltNow(deps),
+      isShared: isPublic && person.agent === undefined,
     }),
     audience: isPublic ? "channel" : "asker",
     request: request.id,
+    ...(isPublic && { announces: request.id }),
+  };
+}
+
+function withUndoFlag({ args, invocation, ...invoked }: Invoked): Invoked {
+  return {
+    ...invoked,
+    args: { ...(args as object), [undoIfWorseParam]: true },
+    invocation: { ...invocation, args: { ...invocation.args, [undoIfWorseParam]: "" } },
   };
 }
 

@@ -11,6 +11,7 @@ import type { Denial } from "./decide/denied.ts";
 import { denied } from "./decide/denied.ts";
 import { withExpiredGroupsNote } from "./decide/expired-groups.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
+import { rememberDiagnosis } from "./lookups/diagnoses.ts";
 import { pickPorts } from "./plan/prepare.ts";
 import { questionOfRead } from "./plan/question.ts";
 import { readPorts, returnsRequests, withLeftOut } from "./privacy/read-ports.ts";
@@ -19,23 +20,32 @@ import { Visibility } from "./privacy/visibility.ts";
 type Reading = Pick<ResolvedCommand, "person" | "ports" | "invoked" | "commandContext">;
 
 export async function readAs(handling: CommandDeps, understood: Reading): Promise<Message | Refusal> {
-  const { deps, reads } = handling;
+  const answer = await answerAs(handling, understood);
+  noteRead(handling, understood, answer);
+  return answer;
+}
+
+/** The caller must note the read if it gives this answer. */
+export async function answerAs(handling: CommandDeps, understood: Reading): Promise<Message | Refusal> {
+  const { deps } = handling;
   const { invoked, person, commandContext } = understood;
-  const { action } = invoked;
   const looked = await lookedAt(understood);
-  if (isRefusal(looked)) {
-    reads.note(person, action.name, commandContext.channelId, "refused");
-    return looked;
-  }
+  if (isRefusal(looked)) return looked;
   const asked = { person, now: commandContext.requestedAt, dryRun: false };
   const decision = decidePolicy(deps.policy(), questionOfRead(deps.clusters, invoked, asked, looked));
-  const answer =
-    decision.kind === "deny"
-      ? deniedCommand(handling, understood, decision)
-      : withExpiredGroupsNote(deps, await answerFor(handling, understood), { person, action });
-  if (action.name !== "help")
-    reads.note(person, action.name, commandContext.channelId, isRefusal(answer) ? "refused" : "ok");
-  return answer;
+  return decision.kind === "deny"
+    ? deniedCommand(handling, understood, decision)
+    : withExpiredGroupsNote(deps, await answerFor(handling, understood), { person, action: invoked.action });
+}
+
+export function noteRead(
+  { deps, reads }: CommandDeps,
+  { invoked, person, commandContext }: Reading,
+  answer: Message | Refusal,
+): void {
+  const { name } = invoked.action;
+  if (!isRefusal(answer)) rememberDiagnosis(deps, person, answer);
+  if (name !== "help") reads.note(person, name, commandContext.channelId, isRefusal(answer) ? "refused" : "ok");
 }
 
 /** Returns what the verb reads, or null if its targets and flags already say that. */

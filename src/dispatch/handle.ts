@@ -1,11 +1,9 @@
 // Handles one command from text to reply: identifies the sender, parses, checks, then reads or requests a change.
 
-import { decidePolicy } from "../approvals/policy/policy.ts";
 import type { Person } from "../core/person.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
-import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
+import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { credentialRefusal } from "../core/secrets/credentials.ts";
-import type { OwnForm } from "../core/verbs/action.ts";
 import type { CommandContext } from "../core/verbs/context.ts";
 import { commandContextOf } from "./command-context.ts";
 import { credentialInCommand, despiteCredential, reportCredential } from "./credentials.ts";
@@ -14,12 +12,15 @@ import { checkEverAllowed } from "./decide/ever-allowed.ts";
 import { replyToSignInAgain } from "./decide/expired-groups.ts";
 import { withSetupHint } from "./decide/missing-setup.ts";
 import { signInFirst } from "./decide/sign-in-first.ts";
+import { askForMissing, orForm } from "./forms/ask.ts";
+import { withCommandShown, withoutGuessedChange } from "./guess/reply.ts";
+import { type Failed, reread, wouldBeMisread } from "./guess/reread.ts";
 import { handleChange } from "./handle-change.ts";
-import { deniedCommand, readAs } from "./handle-read.ts";
+import { runImmediate } from "./handle-own.ts";
+import { answerAs, noteRead } from "./handle-read.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
-import { isFirst } from "./once.ts";
-import { commandText } from "./parse/command-text.ts";
-import { defaultScopeOf } from "./parse/default-scope.ts";
+import { mayShow } from "./names/may-read.ts";
+import { defaultScopeOf, withThreadRequest } from "./parse/default-scope.ts";
 import { manifestForm } from "./parse/forms.ts";
 import { invoke } from "./parse/invoke.ts";
 import { withNextCommand } from "./parse/next-command.ts";
@@ -27,8 +28,6 @@ import { parse } from "./parse/parse.ts";
 import type { Parsed } from "./parse/parsed.ts";
 import { respelled } from "./parse/respell.ts";
 import type { DefaultScope } from "./parse/target-query.ts";
-import { pickPorts } from "./plan/prepare.ts";
-import { questionOfImmediate } from "./plan/question.ts";
 import { invokeCanI } from "./planned-question.ts";
 import { hiddenIn, withoutDetails } from "./privacy/commands.ts";
 import { privateRefusal } from "./privacy/messages.ts";
@@ -40,7 +39,12 @@ export async function handle(
   input: CommandInput,
   parsed: Parsed | Refusal = parse(input.text, handling.deps.verbs),
 ): Promise<Reply> {
-  const reply = await signInFirst(handling.deps, input.origin.account.userId, await replyTo(handling, input, parsed));
+  const answered = withCommandShown(
+    await replyTo(handling, { ...input, isFromPerson: true }, parsed),
+    input.text,
+    parsed,
+  );
+  const reply = await signInFirst(handling.deps, input.origin.account.userId, answered);
   if (reply.kind !== "refusal" || isRefusal(parsed)) return reply;
   return refusal(withSetupHint(handling.deps.config, parsed.action, reply.refusal));
 }
@@ -61,23 +65,41 @@ async function replyTo(handling: CommandDeps, typed: CommandInput, asTyped: Pars
   }
   // From here on the text holds no credential and may be repeated. A form keeps its input and is corrected there.
   const reply = await replyToParsed(handling, input, parsed);
-  if (reply.kind !== "refusal" || origin.surface === "form" || input.document !== null) return reply;
+  return reply.kind === "refusal" ? withHints(handling, { input, parsed }, reply) : reply;
+}
+
+type Typed = { readonly input: CommandInput; readonly parsed: Parsed | Refusal };
+
+async function withHints({ deps }: CommandDeps, { input, parsed }: Typed, reply: Reply): Promise<Reply> {
+  if (reply.kind !== "refusal" || input.origin.surface === "form" || input.document !== null) return reply;
   const said = await withAwaitedApproval(
     deps.policyFile,
     isRefusal(parsed) ? undefined : parsed.action.system,
     reply.refusal,
   );
-  return refusal(withNextCommand({ text: input.text, parsed, verbs: deps.verbs }, said));
+  return refusal(withoutGuessedChange(parsed, withNextCommand({ text: input.text, parsed, verbs: deps.verbs }, said)));
 }
+
+function otherReply(handling: CommandDeps, typed: Typed, code: Failed["code"], refused: Refuse): Promise<Reply | null> {
+  const run = async (input: CommandInput, parsed: Parsed): Promise<Reply> =>
+    withHints(handling, { input, parsed }, await replyToParsed(handling, { ...input, isReread: true }, parsed));
+  return reread(handling, { ...typed, code, run, refused });
+}
+
+type Refuse = (said: Refusal) => Promise<Reply>;
 
 async function replyToParsed(handling: CommandDeps, input: CommandInput, parsed: Parsed | Refusal): Promise<Reply> {
   const { deps } = handling;
   const { origin } = input;
-  if (isRefusal(parsed)) return refusal(parsed);
+  if (isRefusal(parsed))
+    return (
+      (await otherReply(handling, { input, parsed }, parsed.code, async (said) => refusal(said))) ?? refusal(parsed)
+    );
   const person = await deps.people.person(origin.account.userId);
   if (isRefusal(person))
     return recordedRefusal(handling, parsed, { userId: origin.account.userId, person: null, input }, person);
-  return replyAs(handling, input, { parsed, person });
+  const meant = origin.threadTs === null ? parsed : await withThreadRequest(deps, origin, parsed);
+  return replyAs(handling, input, { parsed: meant, person });
 }
 
 /** Replies as a known person. Also used for accounts and agents, which have no Slack user. */
@@ -93,36 +115,52 @@ async function replyToPerson(handling: CommandDeps, input: CommandInput, { parse
   const where = { userId: origin.account.userId, person, input };
   const channel = await deps.people.channel(origin.channelId);
   if (isRefusal(channel)) return recordedRefusal(handling, parsed, where, channel);
+  const refused: Refuse = (said) => recordedRefusal(handling, parsed, where, said);
+  const otherReading = (code: Failed["code"]) => otherReply(handling, { input, parsed }, code, refused);
   const never = checkEverAllowed(deps, parsed.action, person);
-  if (never !== null) return recordedRefusal(handling, parsed, where, never);
+  if (never !== null) return (await otherReading(never.code)) ?? refused(never);
+  const meant = wouldBeMisread(parsed, input) ? await otherReading(null) : null;
+  if (meant !== null) return meant;
   const commandContext = await commandContextOf(deps, input, { parsed, person, channel });
   if (isRefusal(commandContext)) return recordedRefusal(handling, parsed, where, commandContext);
   const hidden = await hiddenIn(deps, parsed, commandContext);
   // Privacy takes from nobody the right to stop something. A change would name it on a card.
   if (hidden !== null && !(parsed.action.kind === "own" && parsed.action.stops))
     return recordedRefusal(handling, parsed, where, privateRefusal(hidden));
-  const context = await defaultScopeOf(deps, origin, {
+  const scope = await defaultScopeOf(deps, origin, {
     channelName: channel.name,
     service: commandContext.incident?.service ?? null,
   });
+  const context: DefaultScope = { ...scope, mayShow: (target) => mayShow(deps, person, target) };
   const withDocument = await documentOf(handling, parsed, { input, context, person });
   if (withDocument.kind !== "parsed") return withDocument;
   const ports = handling.portsFor(person, parsed.action);
   const settled = settleArguments(withDocument.parsed, commandContext);
-  if (isRefusal(settled)) return recordedRefusal(handling, parsed, where, settled);
+  if (isRefusal(settled)) return (await otherReading(settled.code)) ?? refused(settled);
   const invoked = await (settled.action.name === "can-i"
     ? invokeCanI(deps.verbs, ports.clusters, { parsed: settled, context })
     : invoke(ports.clusters, settled, context));
-  if (isRefusal(invoked)) return recordedRefusal(handling, parsed, where, invoked);
-  const understood = { input, person, ports, parsed: withDocument.parsed, invoked, commandContext, context };
+  const asking = { input, person, parsed, context };
+  if (isRefusal(invoked))
+    return (await otherReading(invoked.code)) ?? (await askForMissing(handling, asking, invoked)) ?? refused(invoked);
+  const understood = {
+    input,
+    person,
+    ports,
+    parsed: withDocument.parsed,
+    invoked,
+    commandContext,
+    context,
+    otherReading,
+  };
   switch (parsed.action.kind) {
     case "read":
       return read(handling, understood);
     case "change":
-      return handleChange(handling, understood);
+      return orForm(handling, asking, () => handleChange(handling, understood));
     case "own":
       return hidden === null
-        ? runImmediate(handling, understood)
+        ? orForm(handling, asking, () => runImmediate(handling, understood))
         : withoutDetails(await runImmediate(handling, understood), parsed.action.name, hidden);
   }
 }
@@ -157,54 +195,13 @@ async function documentOf(
 
 async function read(handling: CommandDeps, understood: ResolvedCommand): Promise<Reply> {
   const { deps } = handling;
-  let answer = await readAs(handling, understood);
+  let answer = await answerAs(handling, understood);
+  const code = isRefusal(answer) ? answer.code : answer.isEmpty && "no-metrics";
+  const meant = code ? await understood.otherReading?.(code) : null;
+  if (meant) return meant;
+  noteRead(handling, understood, answer);
   for (const { afterRead } of deps.features)
     if (afterRead !== undefined) answer = await afterRead(deps, understood, answer);
   if (isRefusal(answer)) return refusal(answer);
   return { kind: "message", message: answer, audience: understood.commandContext.isShared ? "channel" : "asker" };
-}
-
-async function runImmediate(handling: CommandDeps, understood: ResolvedCommand): Promise<Reply> {
-  const { deps } = handling;
-  const { invoked, commandContext, person, ports, parsed, input } = understood;
-  const { action } = invoked;
-  const where = { userId: person.account.userId, person, input };
-  const question = await questionOfImmediate(deps, invoked, { person, now: commandContext.requestedAt, dryRun: false });
-  if (isRefusal(question)) return recordedRefusal(handling, parsed, where, question);
-  const decision = decidePolicy(deps.policy(), question);
-  if (decision.kind === "deny")
-    return recordedRefusal(handling, parsed, where, deniedCommand(handling, understood, decision));
-  if (action.typedOnly === true && input.origin.surface === "button") {
-    const typed = commandText(action, invoked.invocation.args);
-    const pressed = refuse("forged-vote", "A button can't give anybody access.", `Type \`/ops ${typed}\``);
-    return recordedRefusal(handling, parsed, where, pressed);
-  }
-  const asks = await formOf(understood);
-  if (isRefusal(asks)) return recordedRefusal(handling, parsed, where, asks);
-  if (asks !== null) return { kind: "form", form: { verb: action.name, ...asks } };
-  const { deliveryKey } = input.origin;
-  // Marked outside the effect, which has its own transactions. After a crash in between, nothing was done or reported.
-  if (!(await deps.store.transact((tx) => isFirst(tx, deliveryKey, deps.clock)))) return { kind: "nothing" };
-  const done = await action.run?.(pickPorts(ports, action.needs), invoked.args, commandContext);
-  if (done === undefined) throw new Error(`${action.name} does nothing`);
-  const isPressedThere =
-    !isRefusal(done) && done.repeats === commandContext.channelId && commandContext.isPressed === true;
-  if (isPressedThere) return { kind: "nothing" };
-  return isRefusal(done)
-    ? recordedRefusal(handling, parsed, where, done)
-    : { kind: "message", message: done, audience: "asker" };
-}
-
-/** The form that a verb asks for first; null where it has none, or where this is what came out of it. */
-async function formOf({ ports, invoked, commandContext, input }: ResolvedCommand): Promise<OwnForm | Refusal | null> {
-  const { action, args, invocation } = invoked;
-  if (action.form === undefined) return null;
-  const typed = Object.keys(invocation.args).filter((key) => action.params[key]?.place === "field");
-  if (typed.length === 0) return action.form(pickPorts(ports, action.needs), args, commandContext);
-  if (input.origin.surface === "form") return null;
-  return refuse(
-    "not-confirmed",
-    `${action.name} must be confirmed in its own form.`,
-    `Example: \`/ops ${action.examples[0]}\``,
-  );
 }

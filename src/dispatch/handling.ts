@@ -5,8 +5,9 @@ import type { RequestId } from "../core/ids.ts";
 import type { Person } from "../core/person.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
 import type { Ports } from "../core/ports/index.ts";
-import type { CommandInput } from "../core/ports/surface.ts";
-import type { PlannedChange } from "../core/records/plan.ts";
+import type { CommandInput, Reply } from "../core/ports/surface.ts";
+import type { AfterChange } from "../core/records/after-change.ts";
+import type { Plan, PlannedChange } from "../core/records/plan.ts";
 import type { Request, StepRecord } from "../core/records/request.ts";
 import type { Refusal } from "../core/refusal.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
@@ -23,10 +24,19 @@ export type PortsFor = (person: Person, action: Pick<AnyAction, "kind" | "name" 
 /** The requests that this process watches, and how to stop each watch. */
 export type Watchers = Map<RequestId, { readonly abort: AbortController; readonly ended: Promise<void> }>;
 
+/** The check whether a change helped. It only reads, so the executor does not load it. */
+export interface ChangeChecks {
+  /** Notes how the workloads are before the first write. null where nothing is checked afterwards. */
+  noteBefore(request: Request, plan: Plan, requester: Person): Promise<AfterChange | null>;
+  /** Replaces an earlier check of the same request. Returns at once. */
+  start(request: Request, until?: AbortSignal): void;
+}
+
 export interface ExecutionDeps {
   readonly deps: Deps;
   readonly portsFor: PortsFor;
   readonly watchers: Watchers;
+  readonly checks: ChangeChecks;
 }
 
 /**
@@ -73,6 +83,8 @@ export interface ResolvedCommand {
   readonly invoked: Invoked;
   readonly commandContext: CommandContext;
   readonly context: DefaultScope;
+  /** Asked before a refusal is recorded: the reply to what an inexact name meant, or null. */
+  readonly otherReading?: (code: Refusal["code"]) => Promise<Reply | null>;
 }
 
 export interface ReadNote {

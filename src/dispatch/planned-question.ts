@@ -10,6 +10,7 @@ import type { CommandContext } from "../core/verbs/context.ts";
 import { checkEverAllowed } from "./decide/ever-allowed.ts";
 import type { ExecutionDeps } from "./handling.ts";
 import { type Invoked, invoke } from "./parse/invoke.ts";
+import { meansNamespace } from "./parse/kind-names.ts";
 import { parse } from "./parse/parse.ts";
 import type { Parsed, Verbs } from "./parse/parsed.ts";
 import type { DefaultScope } from "./parse/target-query.ts";
@@ -19,12 +20,13 @@ import { planTyped } from "./rollback-via-owner.ts";
 /** null where verb and target alone make no plan, such as `scale` without a number. */
 export async function plannedQuestion(
   planner: Pick<ExecutionDeps, "deps" | "portsFor">,
-  { verb, target, args, waiting }: SimulatedCommand,
+  { verb, target, args, waiting, kind }: SimulatedCommand,
   commandContext: CommandContext,
 ): Promise<Question | Refusal | null> {
   const { deps, portsFor } = planner;
   const { person, requestedAt: now } = commandContext;
-  if (target.kind !== "object" || waiting !== undefined || Object.keys(args).length > 0) return null;
+  if (target.kind !== "object" || kind !== undefined || waiting !== undefined || Object.keys(args).length > 0)
+    return null;
   const parsed = parse(`${verb} ${exactName(target.object)}`, deps.verbs);
   if (isRefusal(parsed) || parsed.action.kind !== "change" || parsed.typed.target === undefined) return null;
   if (checkEverAllowed(deps, parsed.action, person) !== null) return null;
@@ -36,11 +38,36 @@ export async function plannedQuestion(
   return isRefusal(plan) ? null : questionAbout(deps, invoked, plan, { person, now, dryRun: false });
 }
 
+interface Asked {
+  readonly parsed: Parsed;
+  readonly context: DefaultScope;
+}
+
+/** `can-i delete pods` asks about a kind, unless a workload or a namespace has that name. */
+export async function invokeCanI(verbs: Verbs, clusters: Clusters, asked: Asked): Promise<Invoked | Refusal> {
+  const { parsed, context } = asked;
+  const { target: word, ...typed } = parsed.typed;
+  if (word === undefined || typed.kind !== undefined) return invokeOnTarget(verbs, clusters, asked);
+  // Of a namespace, `delete` means the object itself, not all that is in it.
+  if (typed.verb?.toLowerCase() === "delete" && meansNamespace(/([^:/]+)\/[^/]+$/.exec(word)?.[1] ?? ""))
+    return invoke(clusters, { ...parsed, typed: { ...parsed.typed, kind: "namespaces" } }, context);
+  const found = await invokeOnTarget(verbs, clusters, asked);
+  if (!isRefusal(found) || found.code === "ambiguous-target" || !(await isKind(clusters, word))) return found;
+  const { service: _, ...place } = context;
+  return invoke(clusters, { ...parsed, typed: { ...typed, kind: word } }, { ...place, objects: [] });
+}
+
+async function isKind(clusters: Clusters, word: string): Promise<boolean> {
+  if (/[:/]/.test(word)) return false;
+  const kinds = await Promise.all(clusters.all().map(({ name }) => clusters.get(name)?.kindOf(word)));
+  return kinds.some((kind) => kind !== undefined && !isRefusal(kind));
+}
+
 /** `can-i sync website` means the app, as `sync website` does: the target is looked for among that verb's kinds first. */
-export async function invokeCanI(
+async function invokeOnTarget(
   verbs: Verbs,
   clusters: Clusters,
-  { parsed, context }: { readonly parsed: Parsed; readonly context: DefaultScope },
+  { parsed, context }: Asked,
 ): Promise<Invoked | Refusal> {
   const { action, typed } = parsed;
   const word = (typed.waiting ?? typed.verb)?.toLowerCase();

@@ -3,10 +3,12 @@ import type { RequestId } from "../core/ids.ts";
 import type { Person } from "../core/person.ts";
 import type { CardOrigin, CommandInput, Origin, Reply } from "../core/ports/surface.ts";
 import { isRefusal, refuse } from "../core/refusal.ts";
+import { openForm } from "./forms/port.ts";
 import { handle } from "./handle.ts";
 import type { CommandDeps } from "./handling.ts";
 import { handleLookingButton } from "./request/looking.ts";
-import { isOwnCard, readCardValue, withdraw, withdrawnMessage } from "./vote/vote.ts";
+import { isOwnCard, readCardValue } from "./vote/own-buttons.ts";
+import { withdraw, withdrawnMessage } from "./vote/vote.ts";
 
 export async function handleCardButton(
   handling: CommandDeps,
@@ -26,6 +28,8 @@ export async function handleCardButton(
     case "ask-anyway":
     case "next-page":
       return handle(handling, asCommand(origin, value));
+    case "open-form":
+      return openForm(handling, person, { origin, text: value, document: null });
     case "show-request":
       return handle(handling, asCommand(origin, `request ${card?.id ?? value}`));
     case "cancel-request":

@@ -40,7 +40,8 @@ export class QueueConnection {
       this.#ready();
       return true;
     } catch (error) {
-      this.#away(error);
+      // The bot's own stop has closed it.
+      if (this.#queue !== null) this.#away(error);
       return false;
     }
   }
@@ -58,7 +59,9 @@ export class QueueConnection {
       }
       await clock.wait(this.#queue === null ? openAgainMs : checkEveryMs, signal);
     }
-    await this.#queue?.close();
+    const queue = this.#queue;
+    this.#queue = null;
+    await queue?.close();
   }
 
   #ready(): void {

@@ -22,7 +22,8 @@ interface PodProblem {
 
 const startingGraceMs = 30_000;
 
-const errorReasons: ReadonlySet<string> = new Set([
+/** Why a container waits, where waiting longer is unlikely to help. */
+export const startFailures: ReadonlySet<string> = new Set([
   "CrashLoopBackOff",
   "ImagePullBackOff",
   "ErrImagePull",
@@ -66,7 +67,7 @@ function problemOf(
     };
   for (const container of containers) {
     const reason = textAt(container, "state", "waiting", "reason");
-    if (errorReasons.has(reason))
+    if (startFailures.has(reason))
       return { reason, since: lastChange(pod, created), rank: reason === "CrashLoopBackOff" ? 0 : 1, graceMs: 0 };
   }
   if (phase === "Unknown" || podReason !== "") {

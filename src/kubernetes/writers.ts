@@ -1,13 +1,13 @@
 // Reads from an object's managedFields who wrote it and when.
-import { type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
+import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
 import { requestAnnotation } from "../core/kube/kube.ts";
 import { annotationManager } from "./field-managers.ts";
 
-const secondsAt = (value: Json, ...path: readonly string[]): number =>
+export const secondsAt = (value: Json, ...path: readonly string[]): number =>
   Math.trunc((Date.parse(textAt(value, ...path)) || 0) / 1_000);
 
 /** Leaves out status updates, which are not changes, and the second manager that holds the last-applied annotation. */
-const writesOf = (object: JsonObject): readonly Json[] =>
+export const writesOf = (object: JsonObject): readonly Json[] =>
   listAt(object, "metadata", "managedFields").filter(
     (one) => textAt(one, "subresource") !== "status" && textAt(one, "manager") !== annotationManager,
   );
@@ -24,15 +24,42 @@ export interface Writer {
 }
 
 /** Returns the manager of a spec field, for writes without a time such as `scale`. null if it has none or several. */
-export function ownerOf(object: JsonObject, field: string): string | null {
-  const owners = writesOf(object).filter((one) => Object.hasOwn(mapAt(one, "fieldsV1", "f:spec"), `f:${field}`));
+export const ownerOf = (object: JsonObject, field: string): string | null => ownerAt(object, ["f:spec", `f:${field}`]);
+
+/** The same for any path, written as managedFields do. */
+export function ownerAt(object: JsonObject, path: readonly string[]): string | null {
+  const owners = writesOf(object).filter((one) => at(one, "fieldsV1", ...path) !== undefined);
   const [first, ...others] = new Set(owners.map((one) => textAt(one, "manager")));
   return others.length > 0 ? null : first || null;
 }
 
-/** Returns who wrote the object after that second. `by` is null if nobody or several did. */
-export function writerSince(object: JsonObject, seconds: number): Writer {
-  const later = writesOf(object).filter((one) => secondsAt(one, "time") > seconds);
+/** Enough of an object's managedFields to tell who wrote it next. */
+export interface LastWrite {
+  /** In seconds. */
+  readonly written: number;
+  /** The managers that wrote in that second, one on each line. */
+  readonly writers: string;
+}
+
+/** `written` is the result of `lastWritten`. */
+export const writersIn = (object: JsonObject, written: number): string =>
+  writesOf(object)
+    .filter((one) => secondsAt(one, "time") === written)
+    .map((one) => textAt(one, "manager"))
+    .join("\n");
+
+/** Times are whole seconds, so a write in the second of the previous one shows only as a new manager. */
+function writesSince(object: JsonObject, { written, writers }: LastWrite): readonly Json[] {
+  const known = writers.split("\n");
+  return writesOf(object).filter((one) => {
+    const seconds = secondsAt(one, "time");
+    return seconds > written || (seconds === written && seconds > 0 && !known.includes(textAt(one, "manager")));
+  });
+}
+
+/** Returns who wrote the object after that write. `by` is null if nobody or several did. */
+export function writerSince(object: JsonObject, before: LastWrite): Writer {
+  const later = writesSince(object, before);
   const [first] = later;
   if (first === undefined || new Set(later.map((one) => textAt(one, "manager"))).size > 1)
     return { by: null, request: null };

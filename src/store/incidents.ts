@@ -169,10 +169,10 @@ export function incidentsIn(transaction: Transaction): Tx["incidents"] {
           ]),
         });
     },
-    addReport: async ({ markdown, plots, ...head }) =>
+    addReport: async ({ markdown, plots, summary, ...head }) =>
       transaction.later({
         sql: "INSERT INTO incident_reports (incident, version, body, content) VALUES (?, ?, ?, ?)",
-        params: [head.incident, head.version, JSON.stringify(head), JSON.stringify({ markdown, plots })],
+        params: [head.incident, head.version, JSON.stringify(head), JSON.stringify({ markdown, plots, summary })],
       }),
     moveAlerts: async (from, to) =>
       transaction.later({ sql: "UPDATE incident_alerts SET incident = ? WHERE incident = ?", params: [to, from] }),

@@ -1,9 +1,11 @@
 // The outbox of Slack messages: stored in the transaction that causes them, sent later, and remembered by key.
+
 import { type RawBuilder, sql } from "kysely";
 import type { OutboxReads } from "../core/ports/store.ts";
 import type { OutboxMessage, OutboxRow } from "../core/records/outbox.ts";
 import type { Transaction, Writes } from "./backend.ts";
 import type { Database } from "./dialect.ts";
+import { outboxBody, readOutboxBody } from "./outbox-body.ts";
 import { type OutboxOptions, outboxMarks } from "./outbox-marks.ts";
 import type { OutboxTableRow } from "./tables.ts";
 
@@ -45,7 +47,7 @@ function putSome(transaction: Transaction, messages: readonly OutboxMessage[], n
           now,
           now,
           message.to.channelId,
-          JSON.stringify(message),
+          outboxBody(message),
         ];
       }),
       mustChange: length,
@@ -67,6 +69,11 @@ export function forgetCards(transaction: Transaction): void {
   });
 }
 
+export async function sentUnder(database: Database, key: string): ReturnType<OutboxReads["sent"]> {
+  const row = await database.selectFrom("sent").selectAll().where("key", "=", key).executeTakeFirst();
+  return row === undefined ? null : { key: row.key, channelId: row.channel, ts: row.ts, sentAt: row.sent_at };
+}
+
 export function outboxOn(database: Database, writer: Writes, options: OutboxOptions): OutboxReads {
   const { now } = options;
   return {
@@ -74,10 +81,7 @@ export function outboxOn(database: Database, writer: Writes, options: OutboxOpti
       const { rows } = await firstOfEachChannel(now, perChannel, leftOut).execute(database);
       return rows.map(outboxRowOf);
     },
-    async sent(key) {
-      const row = await database.selectFrom("sent").selectAll().where("key", "=", key).executeTakeFirst();
-      return row === undefined ? null : { key: row.key, channelId: row.channel, ts: row.ts, sentAt: row.sent_at };
-    },
+    sent: (key) => sentUnder(database, key),
     async unsent(key) {
       const rows = await database.selectFrom("outbox").select("dropped").where("key", "=", key).execute();
       if (rows.length === 0) return null;
@@ -134,7 +138,7 @@ function padded(values: readonly string[]): readonly string[] {
 }
 
 function outboxRowOf(row: OutboxTableRow): OutboxRow {
-  const message = JSON.parse(row.body) as OutboxMessage;
+  const message = readOutboxBody(row.body);
   return {
     ...message,
 

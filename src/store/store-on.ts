@@ -5,6 +5,8 @@ import type { Clock } from "../core/ports/clock.ts";
 import type { Job, Store, Tx } from "../core/ports/store.ts";
 import type { OutboxMessage } from "../core/records/outbox.ts";
 import type { Request } from "../core/records/request.ts";
+import type { TemporaryChange } from "../core/records/temporary-change.ts";
+import type { Notice, Watch, WatchState } from "../core/records/watch.ts";
 import { append, auditReads, type HashRecord, prune } from "./audit.ts";
 import type { Transaction, Writes } from "./backend.ts";
 import { readChanges } from "./changes.ts";
@@ -21,17 +23,17 @@ import { freeLease, takeLease } from "./leases.ts";
 import { leftoverReads, pruneLeftovers } from "./leftovers.ts";
 import { insertLink, linkReads, readLink, replaceLink } from "./links.ts";
 import { freeLocks, takeLocks } from "./locks.ts";
-import { forgetCards, outboxOn, putMessages } from "./outbox.ts";
+import { forgetCards, outboxOn, putMessages, sentUnder } from "./outbox.ts";
 import { pruneRequest } from "./pruned-requests.ts";
 import { beginPruning, endPruning, pruningReads } from "./prunings.ts";
 import { refreshTokensIn } from "./refresh-tokens.ts";
 import { insertRequest, replaceRequest, requestReads } from "./requests.ts";
 import { insertReview, replaceReview, reviewReads } from "./reviews.ts";
+import { rowReads, rowsIn } from "./rows.ts";
 import { runReads, runsIn, scheduleReads, schedulesIn } from "./runs.ts";
 import { markSeen } from "./seen.ts";
 import { readSetting, writeSetting } from "./settings.ts";
 import { eraseExpiredSecrets, insertSignIn, replaceSignIn, signInReads } from "./sign-ins.ts";
-import { temporaryChangeReads, temporaryChangesIn } from "./temporary-changes.ts";
 
 interface Wrote {
   readonly audit: number;
@@ -120,7 +122,10 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
     quality: { get: (id) => readQualityHistory(database, id) },
     runs: runReads(database),
     incidents: incidentReads(backend),
-    temporaryChanges: temporaryChangeReads(backend),
+    temporaryChanges: rowReads(backend, "timed_changes"),
+    watches: rowReads(backend, "watches"),
+    watchNotices: rowReads(backend, "watch_notices"),
+    watchStates: rowReads(backend, "watch_states"),
     schedules: scheduleReads(database),
     links: linkReads(database),
     signIns: signInReads(database, sealer.key),
@@ -161,6 +166,7 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
     leftovers: { prune: (before, limit) => pruneLeftovers(transaction, before, limit) },
     outbox: {
       put: async (message) => void sealer.messages.push(message),
+      sent: (key) => sentUnder(transaction.database, key),
       forgetCards: async () => forgetCards(transaction),
     },
     jobs: {
@@ -198,7 +204,16 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
     },
     runs: runsIn(transaction),
     get temporaryChanges() {
-      return temporaryChangesIn(transaction);
+      return rowsIn<TemporaryChange>(transaction, "timed_changes");
+    },
+    get watches() {
+      return rowsIn<Watch>(transaction, "watches");
+    },
+    get watchNotices() {
+      return rowsIn<Notice>(transaction, "watch_notices");
+    },
+    get watchStates() {
+      return rowsIn<WatchState>(transaction, "watch_states");
     },
     get incidents() {
       return incidentsIn(transaction);

@@ -52,6 +52,9 @@ export interface Tables {
   readonly incident_owners: { incident: string; owner: string };
   readonly private_requests: { request: string; incident: string };
   readonly timed_changes: { id: string; body: string };
+  readonly watches: { id: string; body: string };
+  readonly watch_notices: { id: string; body: string };
+  readonly watch_states: { id: string; body: string };
   readonly incident_channels: { channel: string; incident: string };
   readonly incident_entries: {
     key: string;

@@ -44,7 +44,10 @@ test("only these files write to a cluster, and the auditor's list has them all",
 
 test("only these files replace a stored request", () => {
   assert.deepEqual(callersOf(/\brequests\.replace\(/), [
+    "src/dispatch/after-change/record.ts",
+    "src/dispatch/auto-undo/record.ts",
     "src/dispatch/execute/follow-up.ts",
+    "src/dispatch/lookups/for-card.ts",
     "src/dispatch/request/direct-cards.ts",
     "src/dispatch/request/proposals.ts",
     "src/dispatch/request/transition.ts",

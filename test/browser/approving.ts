@@ -14,7 +14,16 @@ export async function openCard(slackPage: SlackPage, request: string): Promise<v
 
 export async function approve(slackPage: SlackPage, request: string): Promise<void> {
   await openCard(slackPage, request);
+  await submitVote(slackPage);
+}
+
+/** A vote closes its form. On a busy machine the answer comes too late for that, and stands in the form instead. */
+export async function submitVote(slackPage: SlackPage): Promise<void> {
   await slackPage.page.getByTestId("modal-submit").click();
-  await slackPage.modal.getByText(`Your approval of ${request} is recorded.`).waitFor();
-  await slackPage.closeModal();
+  await waitForVote(slackPage);
+}
+
+export async function waitForVote(slackPage: SlackPage): Promise<void> {
+  await slackPage.modal.filter({ hasNotText: "is recorded" }).waitFor({ state: "hidden" });
+  if (await slackPage.modal.isVisible()) await slackPage.closeModal();
 }

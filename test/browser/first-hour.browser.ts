@@ -4,11 +4,10 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { repository, withReader } from "./first-hour-reader.ts";
-import { playFirstHour } from "./first-hour-steps.ts";
+import { maxImageBytes, playFirstHour } from "./first-hour-steps.ts";
 
 const page = readFileSync(join(repository, "docs", "start", "first-hour.md"), "utf8");
 const images = join(repository, "docs", "images", "first-hour");
-const maxImageBytes = 150_000;
 
 function matches(pattern: RegExp): string[] {
   return [...page.matchAll(pattern)].map(([whole]) => whole.replaceAll(/\s+/g, " "));

@@ -21,9 +21,9 @@ test("from the alert to the report, with nothing typed but the first question", 
   await look("it is announced", "inc-1-checkout", "Lead:");
   await ana.openChannel("inc-1-checkout");
   await ana.page.getByRole("link", { name: "Runbook" }).first().waitFor();
-  await look("the summary", "P1", "Who leads?", "Impact:", "Likely cause:");
+  await look("the summary", "P1", "31% of requests fail", "Who leads?", "Likely cause:");
   await look("the diagnosis", "checkout is failing", "Not affected");
-  await ana.page.getByTestId("messages").locator(".file-image img").nth(1).waitFor();
+  await ana.page.getByTestId("messages").locator(".file-image img").waitFor();
   await look("the alert", "Alert HighErrorRate", "Runbook");
   await press("I lead");
   await press("Roll back to 41");
@@ -39,7 +39,15 @@ test("from the alert to the report, with nothing typed but the first question", 
   await ana.closeModal();
   await press("Resolve", "Lead:");
   await look("it is resolved", "resolved it after");
-  await look("the report is drafted", "Report of inc-1");
+  await look("the report is drafted", "Report of inc-1", /What broke.*Why.*What fixed it.*Roll back checkout/s);
+  await look("its plot", "inc-1-plot-1.png");
+  // On a slow machine the recovery is announced, with its plot, before Ana resolves the incident.
+  const announced = await ana
+    .message("Errors are back at", "since", "At the peak")
+    .filter({ hasNotText: "Lead:" })
+    .count();
+  const plots = await ana.page.getByTestId("messages").locator(".file-image").count();
+  assert.equal(plots - announced, 2, "one then, and one now");
   await ana.page.getByRole("button", { name: "Canvas", exact: true }).click();
   const report = await ana.step("the report", () =>
     ana.page.getByTestId("reader").filter({ hasText: "Timeline" }).innerText(),

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import type { Locator } from "playwright-core";
 import { repository, withReader } from "./first-hour-reader.ts";
-import { playFirstHour } from "./first-hour-steps.ts";
+import { maxImageBytes, playFirstHour } from "./first-hour-steps.ts";
 import type { SlackPage } from "./slack-page.ts";
 
 const images = join(repository, "docs", "images");
@@ -19,7 +19,8 @@ async function saveMessages(path: string, first: Locator, last: Locator): Promis
   const [top, bottom] = [await first.boundingBox(), await last.boundingBox()];
   if (top === null || bottom === null) throw new Error(`The messages of ${path} are not visible.`);
   const clip = { x: 0, y: top.y, width, height: bottom.y + bottom.height - top.y };
-  await page.screenshot({ path, clip, animations: "disabled" });
+  const { length } = await page.screenshot({ path, clip, animations: "disabled" });
+  if (length >= maxImageBytes) await page.screenshot({ path, clip, animations: "disabled", scale: "css" });
   await page.setViewportSize({ width, height });
 }
 

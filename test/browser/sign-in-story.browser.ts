@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { after, before, test } from "node:test";
 import type { Browser, BrowserContext, Locator } from "playwright-core";
 import { signInGreeting } from "../../demo/greeting.ts";
+import { statusOver } from "../support/https-status.ts";
 import { approve, cardOf, openCard } from "./approving.ts";
 import { openChromium } from "./chromium.ts";
 import { type DemoProcess, startInstalledDemo } from "./demo-process.ts";
@@ -51,14 +52,14 @@ test("the demo's page of docs tells a newcomer to type exactly what is played he
 let slackPage: SlackPage;
 let context: BrowserContext;
 /** Of the ten-minute grant. */
-let granted: { readonly id: string; readonly token: string; readonly server: string };
+let granted: { readonly id: string; readonly token: string; readonly server: string; readonly ca: string };
 
 test("two people sign in, and whoever has not is told what it takes", async () => {
   context = await browser.newContext({ viewport: { width: 1280, height: 900 } });
   slackPage = new SlackPage(await context.newPage(), { folder: pictures, prefix: "sign-in" });
   await slackPage.open(demo.pageUrl, "ana");
   await slackPage.step("the page greets with the sign-in too", async () => {
-    await slackPage.page.getByTestId("step-7").waitFor();
+    await slackPage.page.getByTestId("step-9").waitFor();
   });
   await slackPage.closeGreeting();
   await slackPage.step("who has not signed in reads the shop, and is told what grants take", async () => {
@@ -117,8 +118,8 @@ test("ten minutes of what she lacks: countersigned by two, and the kubeconfig co
   assert.ok(until, "the page says when it ends");
   await tab.close();
   const { token } = kubeconfig.users[0].user;
-  const { server } = kubeconfig.clusters[0].cluster;
-  granted = { id, token, server };
+  const { server, "certificate-authority-data": authority } = kubeconfig.clusters[0].cluster;
+  granted = { id, token, server, ca: atob(authority) };
   const leftMs = Date.parse(`${until[1]}T${until[2]}Z`) - Date.now();
   assert.ok(Math.abs(leftMs - 600_000) < 120_000, `it ends at ${until[0]}`);
   assert.equal(await podsBy(granted), 200, "the kubeconfig's token works");
@@ -219,15 +220,14 @@ test("the ten minutes end by themselves: the cluster refuses the token, and ever
   });
   await slackPage.step("nothing of it is left on her home", async () => {
     await slackPage.openHome();
-    await slackPage.page.getByTestId("home").getByText("You have no temporary access.").waitFor();
+    const home = slackPage.page.getByTestId("home");
+    await home.getByText("My requests").waitFor();
+    await home.getByText("My access").waitFor({ state: "detached" });
   });
 });
 
 /** Past the bot: what kubectl does with the kubeconfig. */
-async function podsBy({ server, token }: typeof granted): Promise<number> {
-  const headers = { authorization: `Bearer ${token}` };
-  return (await fetch(`${server}/api/v1/namespaces/data/pods`, { headers })).status;
-}
+const podsBy = (access: typeof granted): Promise<number> => statusOver(access, "/api/v1/namespaces/data/pods");
 
 async function countersigned(slackPage: SlackPage, id: string, names: readonly ("ben" | "finn")[]): Promise<void> {
   for (const name of names)

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { Locator } from "playwright-core";
-import { approve, cardOf, openCard } from "./approving.ts";
+import { approve, cardOf, openCard, submitVote } from "./approving.ts";
 import type { SlackPage } from "./slack-page.ts";
 import { type BrowserEnv, openBrowserEnv } from "./story.ts";
 
@@ -14,7 +14,7 @@ after(async () => {
   await stage?.close();
 });
 
-test("a newcomer follows the greeting, and a rollback is asked for, countersigned by two, carried out and recorded", async () => {
+test("a newcomer is greeted, and a rollback is asked for, countersigned by two, carried out and recorded", async () => {
   const slackPage = await stage.slackPage("story", "ana");
   const { page } = slackPage;
   await slackPage.step("the page greets with the first things to type", async () => {
@@ -24,8 +24,8 @@ test("a newcomer follows the greeting, and a rollback is asked for, countersigne
   await slackPage.step("ana sees what is wrong with checkout", async () => {
     await slackPage.openChannel("payments");
     await slackPage.type("/ops status checkout");
-    const answer = slackPage.message("production:shop/checkout", "checkout:v2.42.0", "3 of 5 pods ready for 4 wanted");
-    await answer.getByText("Plan a rollback of checkout").waitFor();
+    const answer = slackPage.message("production:shop/checkout", "checkout:v2.42.0", "3 of 4 pods ready");
+    await answer.getByRole("button", { name: "Why?" }).waitFor();
   });
   const request = await slackPage.step("ana asks for the way back", async () => {
     await slackPage.type("/ops rollback checkout because checkout fails since 42");
@@ -53,16 +53,16 @@ test("a newcomer follows the greeting, and a rollback is asked for, countersigne
     assert.equal(await page.getByTestId("modal-title").textContent(), `Approve ${request}`);
     const text = await textOf(slackPage.modal);
     assert.match(text, /Roll back checkout in shop on production from revision 42 to 41/);
-    assert.match(text, /checkout:v2\.42\.0 →\s+registry\.acme\.example\/shop\/checkout:v2\.41\.3/);
-    assert.match(text, /sha256:[0-9a-f]{64}/);
+    assert.match(text, /checkout:v2\.42\.0 →\s+v2\.41\.3/);
+    assert.doesNotMatch(text, /sha256:/);
     assert.match(text, /checkout fails since 42/);
     // What is approved is in sight at once, not scrolled away.
     assert.ok(await isInSight(slackPage.modal.getByText("Roll back checkout in shop").first()));
+    await slackPage.modal.getByRole("button", { name: "Details" }).click();
+    await slackPage.modal.getByText(/sha256:[0-9a-f]{64}/).waitFor();
   });
   await slackPage.step("ben approves, and one is still needed", async () => {
-    await page.getByTestId("modal-submit").click();
-    await slackPage.modal.getByText(`Your approval of ${request} is recorded.`).waitFor();
-    await slackPage.closeModal();
+    await submitVote(slackPage);
     await cardOf(slackPage, request).getByText("Waiting for 1 approval from payments-leads or platform").waitFor();
   });
   await slackPage.step("finn approves, and it rolls back with its progress shown", async () => {
@@ -83,7 +83,7 @@ test("a newcomer follows the greeting, and a rollback is asked for, countersigne
     await slackPage.be("ana");
     await slackPage.openChannel("payments");
     await slackPage.type("/ops status checkout");
-    await slackPage.message("production:shop/checkout", "checkout:v2.41.3", "4 of 4 pods ready for 4 wanted").waitFor();
+    await slackPage.message("production:shop/checkout", "checkout:v2.41.3", "4 of 4 pods ready").waitFor();
   });
   await slackPage.step("the audit channel holds every step", async () => {
     await slackPage.be("eve");
@@ -145,9 +145,7 @@ test("an approver on a phone reads a change and countersigns it", async () => {
     await assertNoSideways(phone);
   });
   await phone.step("chloe approves", async () => {
-    await phone.page.getByTestId("modal-submit").click();
-    await phone.modal.getByText("is recorded").waitFor();
-    await phone.closeModal();
+    await submitVote(phone);
   });
   await asker.step("finn approves too, and it is done", async () => {
     await asker.be("finn");

@@ -57,10 +57,7 @@ test("a workload that fails: the cause, its evidence and the command that mends 
   assert.equal(cause.cause, "container-crashes");
   assert.deepEqual(cause.object, { kind: "Deployment", namespace: "shop", name: "checkout" });
   assert.match(cause.says, /^Release 42 ends with exit code 1: .*PAYMENTS_API_VERSION is not set$/);
-  assert.equal(
-    cause.next[0].command,
-    "rollback production:shop/deployment/checkout --to 41 because Release 42 ends with exit code 1",
-  );
+  assert.equal(cause.next[0].command, "rollback production:shop/deployment/checkout --to 41");
   assert.deepEqual(writesOf(cluster), []);
 });
 

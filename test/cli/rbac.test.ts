@@ -90,6 +90,7 @@ test("an approved group may do what its verb calls and nothing more; without kin
   assert.deepEqual(plain.ofRole("countersign:approved:pause"), [
     { apiGroups: ["apps"], resources: ["deployments"], verbs: ["patch"] },
     { apiGroups: ["argoproj.io"], resources: ["rollouts"], verbs: ["patch"] },
+    { apiGroups: ["batch"], resources: ["cronjobs"], verbs: ["patch"] },
   ]);
   assert.deepEqual(plain.ofRole("countersign:approved:apply"), []);
   const listed = await rules(t, ["--no-constrained", "--kinds", "configmaps,deployments.apps"]);

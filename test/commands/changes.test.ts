@@ -6,7 +6,7 @@ import type { Cluster, Clusters } from "../../src/core/ports/clusters.ts";
 import type { ChangesQuery, RecentChange, SeenChanges } from "../../src/core/ports/recent-changes.ts";
 import type { Requests } from "../../src/core/ports/requests.ts";
 import type { Request } from "../../src/core/records/request.ts";
-import { isRefusal } from "../../src/core/refusal.ts";
+import { isRefusal, refuse } from "../../src/core/refusal.ts";
 import { makePlan, opened, requestId } from "../approvals/make.ts";
 import { commandContext, plainTextOf, startMs } from "./make.ts";
 
@@ -52,6 +52,7 @@ async function answer({ seen = {}, requests = [], may = ["deployments"], since, 
       asked.push(query);
       return { ...quiet, ...seen };
     },
+    kindOf: async () => refuse("no-such-kind", "This cluster has no revisions.", "Try another."),
     canI: async (_: unknown, { resource }: { resource: string }) => ({ allowed: may.includes(resource), reason: "" }),
   } as unknown as Cluster;
   const clusters = { all: () => [cluster.info], get: () => cluster } as unknown as Clusters;
@@ -91,7 +92,7 @@ test("each kind of change is a line in plain words, the newest first", async () 
   const lines = text.split("\n").map((line) => line.replace(/^\S+ · /, ""));
   assert.deepEqual(lines.slice(0, 6), [
     "5 changes to production in the last 2h",
-    "Deployment shop/checkout got a new image: checkout:v1 → checkout:v2, by helm",
+    "Deployment shop/checkout got a new image: checkout:v1 → v2, by helm",
     `Deployment shop/checkout was scaled from 2 to 5, 7 times since ${new Date(at(9)).toISOString()}, by kube-controller-manager`,
     "Node node-1 was not ready",
     "Helm release shop/shop was deployed as revision 13",

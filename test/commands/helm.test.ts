@@ -132,10 +132,10 @@ async function refusalOf(command: string): Promise<string> {
 test("list, history and status read a release", async () => {
   assert.match(
     await bench.read("helm list -A"),
-    /stuck \| 2 \| pending-upgrade.*blog \| 2 \| deployed \| \S+ \| blog-1.2.0/s,
+    /CHART\nstuck \| pending-upgrade \| web \| 2.*blog \| deployed \| web \| 2 \| \S+ \| blog-1.2.0/s,
   );
-  assert.match(await bench.read("helm history blog -n web"), /2 \| deployed.*\n1 \| superseded.*Install complete/);
-  assert.match(await bench.read("helm status blog -n web"), /is deployed.*Deployment blog \| .*rolled out/s);
+  assert.match(await bench.read("helm history blog -n web"), /2 deployed.*\n1 superseded.*Install complete/s);
+  assert.match(await bench.read("helm status blog -n web"), /is deployed.*rolled out \| Deployment blog/s);
   assert.match(await bench.read("helm values blog 7 -n web"), /^no-such-revision/);
   assert.match(await bench.read("helm status blog,a=b -n web"), /^bad-argument/);
 });

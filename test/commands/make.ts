@@ -1,9 +1,11 @@
 // Builds cluster objects and other facts that the verb tests pass in directly.
+
 import { strict as assert } from "node:assert";
 import { asClusterName } from "../../src/core/ids.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { Kind, KubeObject, ObjectRef } from "../../src/core/kube/kube.ts";
 import type { Message, Part, Span } from "../../src/core/messages/message.ts";
+import { allButtons } from "../../src/core/messages/pieces.ts";
 import type { Draft } from "../../src/core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { CommandContext } from "../../src/core/verbs/context.ts";
@@ -108,7 +110,16 @@ function partText(part: Part): string {
     case "table":
       return [part.columns, ...part.rows].map((row) => row.join(" | ")).join("\n");
     case "buttons":
-      return part.buttons.map((button) => `[${button.label} → ${button.value}]`).join("\n");
+      return allButtons(part)
+        .map((button) => `[${button.label} → ${button.value}]`)
+        .join("\n");
+    case "details":
+      return [part.title, ...part.parts.map(partText)].join("\n");
+    case "steps":
+      return [
+        part.title,
+        ...part.steps.map(({ label, status, detail = [] }) => `[${status}] ${label} ${detail.map(span).join("")}`),
+      ].join("\n");
     case "progress":
     case "menu":
       return part.label;

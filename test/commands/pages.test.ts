@@ -44,7 +44,7 @@ const table: readonly (readonly [string, ...RegExp[]])[] = [
     "describe node/node-1",
     /^production:node\/node-1\nReady\n/m,
     /Taints: none/,
-    /\| REQUESTED \| ALLOCATABLE \| %\nCPU \| [1-9]\d*m \| 3920m \| \d+%\nMemory \| [1-9]\d*Mi \| 14792Mi \| \d+%\nPods \| [1-9]\d* \| 110/,
+    /\| % \| REQUESTED \| ALLOCATABLE\nCPU \| \d+% \| [1-9]\d*m \| 3920m\nMemory \| \d+% \| [1-9]\d*Mi \| 14792Mi\nPods \| \d+% \| [1-9]\d* \| 110/,
   ],
   [
     "describe shop/svc/payments",
@@ -58,7 +58,7 @@ const table: readonly (readonly [string, ...RegExp[]])[] = [
   ["describe shop/endpointslice/payments-slice", /3 endpoints: 3 ready/, /Service: payments/],
   [
     "describe shop/ingress/shop",
-    /ADDRESS \| SERVICE \| ENDPOINTS\nshop\.acme\.example\/checkout \| checkout:80 \| \d ready/,
+    /ENDPOINTS \| ADDRESS \| SERVICE\n\d ready.* \| shop\.acme\.example\/checkout \| checkout:80/,
     /TLS: /,
   ],
   ["describe shop/quota/team", /Used up: pods\n.*\npods \| 20 \| 20 \| 100%\nrequests\.cpu \| 2500m \| 10 \| 25%/],

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";
 import { status } from "../../src/commands/cluster/status.ts";
-import { help } from "../../src/commands/help.ts";
+import { help } from "../../src/commands/help/help.ts";
 import { verbGroups, verbs } from "../../src/commands/index.ts";
 import { whoami } from "../../src/commands/people/whoami.ts";
 import type { Clusters, Overview } from "../../src/core/ports/clusters.ts";
@@ -64,11 +64,15 @@ const reads: readonly (readonly [string, RegExp, RegExp?])[] = [
     "status",
     /1 unhealthy: checkout.*22 pods ready; 3 of 3 nodes ready.*CrashLoopBackOff.*\[Log of checkout → logs production:shop\/checkout\]/s,
   ],
-  ["status production", /shop\/deploy\/checkout \| 3\/4/],
+  ["status production", /shop\/deploy\/checkout progressing · 3 of 4 ready/],
   ["status shop", /^production:shop$/m, /data\//],
   ["status payments", /healthy · payments:v5\.8\.1/, /checkout/],
-  ["get pods -n shop", /^15 pods on production in shop\nNAME \| READY \| STATUS/, /NAMESPACE/],
-  ["get po -A --limit 5", /^5 pods on production\nNAMESPACE \| NAME.*more\. Filter with/s],
+  [
+    "get pods -n shop",
+    /^15 pods on production in shop\ncheckout-\S+ CrashLoopBackOff, 0\/1 ready, \d+ restarts?\n.*\n13 pods ready or completed, without restarts\.\nSTATUS \| POD \| READY.*NAME\nCrashLoopBackOff/,
+    /NAMESPACE/,
+  ],
+  ["get po -A --limit 5", /^5 pods on production\n.*STATUS \| POD \| NAMESPACE.*more\. Filter with/s],
   ["get deploy checkout -n shop --wide", /^1 deployment checkout on production in shop/],
   ["get secrets -n shop", /checkout-database \| Opaque \| 2/, /not-a-real|password|bm90/],
   ["get pods -n shop -l app.kubernetes.io/name=cart", /^3 pods/],
@@ -93,7 +97,7 @@ const reads: readonly (readonly [string, RegExp, RegExp?])[] = [
     /not-a-real|bm90LWEt|managedFields|last-applied/,
   ],
   ["describe vlt/main -n shop", /keep: 3/],
-  ["describe node/node-1", /NodeNotReady \| gone/],
+  ["describe node/node-1", /NodeNotReady: gone/],
   ["logs checkout --tail 2", /main\.go.*the pod with most trouble, of 5.*There are more lines/s],
   ["logs checkout --previous --tail 2", /before its last restart/],
   ["logs checkout --grep panic|fatal", /Log of checkout/],
@@ -103,21 +107,20 @@ const reads: readonly (readonly [string, RegExp, RegExp?])[] = [
   ["logs payments -c nope", /^bad-argument: payments-\S+ has no container “nope”\. Its containers: payments/],
   ["logs pod/cart-0 --grep zzz", /^no-logs: cart-0 \(container cart\) has no matching lines/],
   ["logs nope", /^no-such-target/],
-  [
-    "events checkout",
-    /^\d+ events for checkout\n[^\n]*\n[^\n]*BackOff[^\n]*pod\/checkout-.*ScalingReplicaSet/s,
-    /payments/,
-  ],
+  ["events checkout", /^\d+ events for checkout\nBackOff[^\n]*\nshop\/pod\/checkout-.*ScalingReplicaSet/s, /payments/],
   ["events shop --warnings", /^2 warnings for production:shop.*BackOff/s, /Normal/],
   ["events production: --since 1s", /^No events for production/],
-  ["events node/node-1", /NodeNotReady \| gone \| node\/node-1/],
-  ["top pods -n shop", /^15 pods on production\nNAMESPACE \| NAME \| CPU \| MEMORY\nshop \| \S+ \| \d+m \| \d+Mi/],
+  ["events node/node-1", /NodeNotReady: gone\nnode\/node-1/],
+  [
+    "top pods -n shop",
+    /^15 pods on production in shop\nCPU \| MEMORY \| POD \| NAMESPACE \| NAME\n\d+m \| \d+Mi \| \S{10}…(-\w{5}) \| shop \| \S+\1\n/,
+  ],
   ["top nodes", /^3 nodes on production\nNAME \| CPU/],
   ["top services", /^bad-argument: top shows pods or nodes, not “services”/],
   ["top pods -n sohp", /^no-such-namespace/],
   [
     "history checkout",
-    /42 \(current\) \|.*checkout:v2\.42\.0 \| release v2\.42\.0.*41 \|.*39 \|.*\[Plan a rollback → rollback production:shop\/deployment\/checkout --dry-run\]/s,
+    /42 \(current\) checkout:v2\.42\.0\n[^\n]+ · release v2\.42\.0.*\n41 checkout.*\n39 checkout.*\[Plan a rollback → rollback production:shop\/deployment\/checkout --dry-run\]/s,
   ],
   ["history cart", /1 \(current\)/, /Plan a rollback/],
   ["diff", /^missing-argument: MANIFEST is missing/],
@@ -156,7 +159,7 @@ test("an object is described without its managers, its last-applied text, and th
 test("a diff shows the fields, and says when nothing would change", async () => {
   const settings = (currency: string) =>
     `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: settings-${currency.toLowerCase()}\n  namespace: shop\ndata:\n  currency: "${currency}"\n`;
-  assert.match(await bench.read("diff", settings("EUR")), /^1 of 1 objects change[\s\S]*\+ {2}currency: EUR/);
+  assert.match(await bench.read("diff", settings("EUR")), /^1 of 1 object changes[\s\S]*\+ {2}currency: EUR/);
   bench.sample.objects.put({
     apiVersion: "v1",
     kind: "ConfigMap",
@@ -199,7 +202,7 @@ test("events come newest first, however many there are and however the server so
   }
   const rows = (await bench.read("events data --warnings")).split("\n");
   assert.equal(rows[0], `${count} warnings for production:data`);
-  assert.match(rows[2] ?? "", / number 1202\. /);
+  assert.match(rows[1] ?? "", / number 1202\.$/);
   assert.match(rows.at(-1) ?? "", / number 0\. /);
 });
 
@@ -302,34 +305,32 @@ test("status counts whatever it does not list", async () => {
   const workloads = Array.from({ length: 30 }, (_one, index) => row(index, index < 7 ? "stuck" : "healthy"));
   const text = await statusOf([overview({ troubled, workloads })]);
   assert.match(text, /^7 unhealthy: w-0, w-1, w-2 …\n/);
-  assert.match(text, /and 2 more unhealthy ones/);
+  assert.match(text, /and 2 more unhealthy workloads/);
   assert.match(text, /and 2 more pods in trouble/);
-  assert.match(text, /and 15 healthy ones/);
+  assert.match(text, /and 10 more healthy workloads/);
 });
 
 test("help begins with what everybody needs, and has the rest one tap away, but only what this person may do", async () => {
-  const limited = await openHelp();
-  const overview = limited("");
-  assert.ok([...overview.matchAll(/^\/ops (?!help)/gm)].length <= 8, overview);
+  const overview = await openHelp("");
+  assert.ok([...overview.matchAll(/^\/ops (?!help)/gm)].length <= 16, overview);
   assert.match(overview, /^\/ops rollback checkout /m);
   const [, topic = ""] = /\[.* → (help Kubernetes)\]/.exec(overview) ?? [];
-  const rest = limited(topic.replace("help ", ""));
+  const rest = await openHelp(topic.replace("help ", ""));
   assert.match(rest, /^\/ops rollback TARGET /m);
   assert.doesNotMatch(rest, /\/ops delete /);
-  const all = verbGroups.map(({ title }) => limited(title)).join("\n");
+  const all = (await Promise.all(verbGroups.map(({ title }) => openHelp(title)))).join("\n");
   assert.match(all, /^\/ops temporary /m);
   assert.match(all, /^\/ops kubeconfig /m);
   assert.doesNotMatch(all, /^\/ops (temp|fetch|done|login) /m);
-  assert.equal(limited("fetch"), limited("kubeconfig"));
-  assert.match(limited("Set Image"), /set image checkout app=/);
-  assert.match(limited("delete"), /^no-such-verb: There is no command “delete” that you may use here/);
+  assert.equal(await openHelp("fetch"), await openHelp("kubeconfig"));
+  assert.match(await openHelp("Set Image"), /set image checkout app=/);
+  assert.match(await openHelp("delete"), /^no-such-verb: There is no command “delete” that you may use here/);
 });
 
-async function openHelp(): Promise<(verb: string) => string> {
+async function openHelp(verb = ""): Promise<string> {
   const catalogue = { verbs: [...verbs.values()].map(entryOf) };
-  const facts = await help.observe({ catalogue, policy, identity: noIdentity }, { verb: undefined }, commandContext);
-  assert.ok(!isRefusal(facts));
-  return (verb) => plainTextOf(help.answer(facts, { verb: verb === "" ? undefined : verb }, commandContext));
+  const args = { verb: verb === "" ? undefined : verb };
+  return plainTextOf(await help.observe({ catalogue, policy, identity: noIdentity }, args, commandContext));
 }
 
 test("whoami says the account, the groups and how it knows", async () => {

@@ -62,6 +62,7 @@ function requests(list: readonly Request[]): Requests {
     list: async (filter) => list.slice(0, filter.limit),
     standing: async () => standing,
     cancel: async (id, _by, reason) => ({ ...found(list, id), state: "cancelled", says: String(reason) }),
+    remind: async () => [],
     halted: async () => null,
   };
 }
@@ -106,12 +107,20 @@ test("a request is told in full: what is needed, its votes, and every object of 
   const execution = { runner: "r", fence: 1, leaseUntil: 0, startedAt: 0, steps };
   const failed: Request = { ...pending, state: "failed", plan: makePlan("Apply two", 2), execution };
   const text = plainTextOf(
-    requestVerb.answer({ found: failed, standing: null, reviews: [], now: 0 }, { id: requestId }, commandContext),
+    requestVerb.answer(
+      { found: failed, standing: null, reviews: [], verdict: null, now: 0 },
+      { id: requestId },
+      commandContext,
+    ),
   );
   assert.match(text, /a was refused\. No\.\n.*was not touched\./);
   assert.match(
     plainTextOf(
-      requestVerb.answer({ found: pending, standing, reviews: [], now: 0 }, { id: requestId }, commandContext),
+      requestVerb.answer(
+        { found: pending, standing, reviews: [], verdict: null, now: 0 },
+        { id: requestId },
+        commandContext,
+      ),
     ),
     /Still needed: 1 approval from payments-leads; 2 people can/,
   );

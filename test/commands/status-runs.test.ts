@@ -114,5 +114,5 @@ test("a cluster that hangs still gets its answer from the caches", async () => {
   const text = ask();
   await asked.promise;
   clock.advance(2_000);
-  assert.match(await text, /Not all was read.*1 of 1 pods ready/);
+  assert.match(await text, /Not all was read.*1 of 1 pod ready/);
 });

@@ -1,7 +1,7 @@
 // Tests short verb names and `SYSTEM VERB`: the first owner keeps a name, and every verb stays reachable.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { help } from "../../src/commands/help.ts";
+import { help } from "../../src/commands/help/help.ts";
 import { verbGroups, verbs } from "../../src/commands/index.ts";
 import { type VerbGroup, withUniqueVerbNames } from "../../src/commands/unique-names.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
@@ -35,11 +35,19 @@ test("a short word keeps its meaning when systems come that have it too, and SYS
   assert.equal(meant("flux pause checkout"), "no-such-verb");
 });
 
-test("usage, examples and help say the words that work", () => {
+test("usage, examples and help say the words that work", async () => {
   const taken = all.get("argo pause") ?? assert.fail("it has no name");
   assert.equal(usageOf(taken), "argo pause TARGET");
   assert.deepEqual(taken.examples, ["argo pause checkout"]);
-  const answer = help.answer([...all.values()].map(entryOf), { verb: "argo deliver" }, commandContext);
+  const answer = await help.observe(
+    {
+      catalogue: { verbs: [...all.values()].map(entryOf) },
+      policy: { mayEver: () => true },
+      identity: { provider: null },
+    },
+    { verb: "argo deliver" },
+    commandContext,
+  );
   assert.match(plainTextOf(answer), /deliver TARGET/);
 });
 

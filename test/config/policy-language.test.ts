@@ -126,6 +126,8 @@ describe("words that cannot work are refused with line and reason", () => {
       /limits\.objects: A limit of 0 objects lets nothing through/,
     ],
     "limits of a denial": [rule("deny: no\nlimits: { objects: 3 }"), /limits: What is denied has no limits/],
+    "an undo for a denial": [rule("deny: no\nundoIfWorse: true"), /undoIfWorse: What is denied needs no undo/],
+    "an undo for every verb": [rule("allow: true\nundoIfWorse: true"), /rollbacks too; name the verbs/],
     "no limit": [rule("allow: true\nlimits: {}"), /No limit is written/],
     "a limit that does not exist": [rule("allow: true\nlimits: { pods: 3 }"), /“pods” is not known here/],
     "an unknown group that is told": [

@@ -67,6 +67,30 @@ export function recentChangesContract(open: () => Promise<ChangesHarness>): void
     assert.deepEqual((await told()).map(words), ["created app:1", "image app:1 app:2", "scaled 1 3", "deleted"]);
   });
 
+  test("a subscriber hears of a kind that no cache holds, by its metadata alone", async () => {
+    const stop = new AbortController();
+    const heard: string[] = [];
+    const subscribe = (resource: string) =>
+      at.cluster.subscribe(
+        resource,
+        (event) => {
+          if (!("object" in event)) heard.push(`${resource} ${"reason" in event ? event.reason : event.type}`);
+          else if (textAt(event.object, "metadata", "name") === "subscribed")
+            heard.push(`${event.type}${event.object.spec === undefined ? "" : " with its spec"}`);
+        },
+        { signal: stop.signal },
+      );
+    const ended = Promise.all(["services", "widgets.example.com"].map(subscribe));
+    await until(async () => heard.length === 2);
+    const service = { metadata: { name: "subscribed" }, spec: { clusterIP: "None" } };
+    await send("POST", "services", { apiVersion: "v1", kind: "Service", ...service });
+    await send("DELETE", "services/subscribed");
+    await until(async () => heard.includes("removed"));
+    stop.abort();
+    await ended;
+    assert.deepEqual(new Set(heard), new Set(["services listed", "widgets.example.com no-kind", "put", "removed"]));
+  });
+
   test("ConfigMaps and Secrets are followed by name, and a Helm release by its Secret's labels", async () => {
     const names = ["settings", "password"] as const;
     const objects = { settings: "ConfigMap", password: "Secret" } as const;

@@ -123,7 +123,7 @@ export async function rolloutContract(t: TestContext, bed: RolloutHarness): Prom
   await t.test("a canary is shown, paused, resumed, promoted, aborted and retried", async () => {
     assert.match(
       await sendCommand(place, ana, "rollouts releases/web"),
-      /▰+▱+ 25\/100 Revision 2 has 25% of the pods, at step 2 of 4/,
+      /canary, paused\s+Revision 2 has 25% of the pods, at step 2 of 4/,
     );
     await done("pause web", /Paused\./);
     await done("resume rollout/web", /waits at a pause.*step 2 of 4/);

@@ -63,7 +63,7 @@ export async function workloadRefContract(t: TestContext, bed: RolloutHarness): 
     const card = await atPause(place, command, "till");
     assert.match(await sendCommand(place, ben, command), /Rollout till has not rolled it out/);
     const status = await sendCommand(place, ana, "status releases/till");
-    assert.match(status, /paused.*2 wanted.*Rollout till: 2 of 2 ready.*50% of the pods/s);
+    assert.match(status, /paused.*(?:of 2 pods ready|ready, 2 wanted).*Rollout till: 2 of 2 ready.*50% of the pods/s);
     assert.doesNotMatch(status, /scaled-to-zero|0 of 0/);
     assert.match(await sendCommand(place, ana, "status releases"), /rollout\/till runs the pods of Deployment till/);
     assert.match(await sendCommand(place, ana, "diagnose releases/till"), /rollout.*50% of the pods/is);

@@ -20,3 +20,10 @@ test("an irregular plural is used as it is given", () => {
     ["1 query", "2 queries"],
   );
 });
+
+test("nouns that end in y or s get their English plural", () => {
+  assert.deepEqual(
+    ["network policy", "day", "ingress", "patch"].map((noun) => plural(2, noun)),
+    ["network policies", "days", "ingresses", "patches"],
+  );
+});

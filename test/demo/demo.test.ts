@@ -6,11 +6,13 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
+import { parse } from "yaml";
 import { startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { DEMO_BOT, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts";
 import type { PageState } from "../../demo/slack/page-protocol.ts";
 import { type Demo, type DemoOptions, startDemo } from "../../demo/start.ts";
 import { silent } from "../store/samples.ts";
+import { statusOver } from "../support/https-status.ts";
 import { longPause } from "../support/pause.ts";
 
 /** Hooks run in the order they were given: the demos end before their directory goes. */
@@ -71,8 +73,12 @@ test("where the demo had to change its own configuration, such as a port that wa
   assert.notEqual(Number(/baseUrl: http:\/\/127\.0\.0\.1:(\d+)/.exec(readFileSync(config, "utf8"))?.[1]), port);
 });
 
-test("outside systems answer in the demo", async (t) => {
-  const demo = await start({ directory: directoryFor(t) });
+test("outside systems answer in the demo, and its cluster over TLS, without which kubectl sends no token", async (t) => {
+  const directory = directoryFor(t);
+  const demo = await start({ directory });
+  const { clusters, users } = parse(readFileSync(join(directory, "admin.kubeconfig"), "utf8"));
+  const { server, "certificate-authority-data": authority } = clusters[0].cluster;
+  assert.equal(await statusOver({ server, ca: atob(authority), token: users[0].user.token }, "/api/v1/secrets"), 200);
   await act(demo, "/ops metrics up --share");
   await until(demo, (state) => state.messages.some((one) => one.text.includes("3 series now: up")));
   await act(demo, "/ops search checkout --level error --share");
@@ -102,7 +108,7 @@ test("why checkout is broken: its release, what people notice, and a plot", asyn
   await act(demo, "/ops diagnose checkout --why --share");
   const state = await until(demo, (seen) => /Release 42 ends with exit code 1/.test(says(seen)));
   assert.match(says(state), /Explains: .*3[01][.\d]* % of requests fail/);
-  await until(demo, (seen) => says(seen).includes("diagnosis.png"));
+  await until(demo, (seen) => says(seen).includes("shop-checkout-failed-requests.png"));
   assert.doesNotMatch(says(state), /You may not read/);
   assert.match(says(state), /Not affected: [^"]*node/);
   await act(demo, "/ops traces checkout --share");

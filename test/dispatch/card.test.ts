@@ -1,9 +1,13 @@
-// Tests that the approval card shows the change and its new risks, and leaves the details to the form.
+// Tests that the card and the vote form show the change and its new risks, and fold the rest away.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { type IsMatched, matchedRisks } from "../../src/approvals/policy/matched-risks.ts";
 import { riskFactsOf } from "../../src/approvals/risks/risks.ts";
-import { planParts } from "../../src/changes/render/request.ts";
+import { digestOf } from "../../src/core/json/digest.ts";
+import type { Message } from "../../src/core/messages/message.ts";
+import type { Policy, Rule } from "../../src/core/policy/policy.ts";
 import { requestCard } from "../../src/dispatch/render/card.ts";
+import { formBody } from "../../src/dispatch/render/vote-form.ts";
 import { pending } from "../approvals/fixtures.ts";
 import { change, type Manifest, podSpec } from "../approvals/risks/make.ts";
 
@@ -15,30 +19,81 @@ const daemonSet = (tag: string, annotations = {}, context: object = { privileged
   metadata: { name: "it", annotations },
   spec: { template: { spec: image(tag, context) } },
 });
-const shown = (before: Manifest | null, after: Manifest) => {
+const shown = (before: Manifest | null, after: Manifest, isMatched: IsMatched = () => false) => {
   const changes = [change(before, after)];
-  const request = pending();
-  const plan = { ...request.plan, changes, risks: riskFactsOf(changes), notes: ["Only the template goes back."] };
+  const stored = pending();
+  const plan = { ...stored.plan, changes, risks: riskFactsOf(changes), notes: ["Only the template goes back."] };
+  const request = { ...stored, plan, reason: "it crashes" };
   const standing = { missing: "1 approval from platform (Ben)", eligible: [], because: "" };
-  const card = requestCard({ request: { ...request, plan }, standing, progress: null, undoCommand: null });
-  return { card: JSON.stringify(card.parts), form: JSON.stringify(planParts(plan)), summary: card.summary };
+  const card = requestCard({ request, standing, progress: null, undoCommand: null, isMatched });
+  const form = formBody(request, "approve", { isMatched });
+  const text = ({ parts }: Message, isFolded: boolean) =>
+    JSON.stringify(parts.filter(({ kind }) => (kind === "details") === isFolded));
+  return {
+    card: text(card, false),
+    form: text(form, false),
+    folded: { card: text(card, true), form: text(form, true) },
+    summary: card.summary,
+    buttons: card.parts.find((part) => part.kind === "buttons"),
+  };
 };
+const asRoot = { runAsNonRoot: false };
 
-test("a known risk is one folded line on the card, and whole in the form", () => {
-  const asRoot = { runAsNonRoot: false };
-  const { card, form } = shown(daemonSet("v2", {}, asRoot), daemonSet("v1", {}, asRoot));
-  assert.match(card, /Waiting for 1 approval from platform \(Ben\)\./);
-  assert.match(card, /"image: it:v2 → v1"/);
-  assert.match(card, /2 known risks stay as they are: pod-baseline, mutable-tag/);
-  assert.doesNotMatch(card, /runAsNonRoot|uid|sha256|spec\.template|Only the template/);
-  assert.match(form, /pod-baseline.*Only the template goes back/);
-  assert.match(form, /spec\.template\.spec\.containers\[it\]\.image: registry\.example\/shop\/it:v2/);
+test("known risks, uids and the digest are folded away, and who, why and what come first", () => {
+  const { card, form, folded } = shown(daemonSet("v2", {}, asRoot), daemonSet("v1", {}, asRoot));
+  assert.match(card, /“it crashes”.*"image: it:v2 → v1".*Waiting for 1 approval from platform \(Ben\)\./);
+  assert.doesNotMatch(card, /pod-baseline|uid|sha256|spec\.template|Only the template/);
+  assert.match(folded.card, /2 known risks stay as they are.*pod-baseline.*mutable-tag/);
+  assert.match(form, /“it crashes”.*image: it:v2 → v1.*Only the template goes back/);
+  assert.doesNotMatch(form, /pod-baseline|uid|sha256/);
+  assert.match(folded.form, /pod-baseline.*mutable-tag.*\(uid .*sha256:/);
+});
+
+test("Guarantee (approvals): A risk that a rule matched is never folded away, on the card or in the form", () => {
+  const { policyDigest } = pending();
+  const rule = (name: string, match: object, kind = "approvals") =>
+    ({ name, match: { risks: [], ...match }, effect: { kind } }) as unknown as Rule;
+  const openUnder = (rules: readonly Rule[], digest = policyDigest) => {
+    const isMatched = matchedRisks({ rules, digest } as Policy, { rules: ["asks"], policyDigest });
+    const { card, form } = shown(daemonSet("v2", {}, asRoot), daemonSet("v1", {}, asRoot), isMatched);
+    const kinds = (text: string) => ["pod-baseline", "mutable-tag"].filter((kind) => text.includes(kind));
+    assert.deepEqual(kinds(form), kinds(card));
+    return kinds(card);
+  };
+  const [plain, both] = [rule("asks", {}), ["pod-baseline", "mutable-tag"]];
+  assert.deepEqual(openUnder([rule("asks", { risks: ["mutable-tag"] })]), ["mutable-tag"]);
+  assert.deepEqual(openUnder([plain, rule("eases", { risks: ["pod-baseline"] }, "allow")]), ["pod-baseline"]);
+  assert.deepEqual(openUnder([rule("asks", { if: { expression: "size(risks) > 1" } })]), both);
+  assert.deepEqual(openUnder([plain], digestOf("another policy")), both);
+  assert.deepEqual(openUnder([]), both, "the rule is gone");
+  assert.deepEqual(openUnder([plain, rule("did-not-match", { risks: ["mutable-tag"] })]), []);
+  assert.deepEqual(openUnder([rule("asks", { newRisks: ["mutable-tag"] })]), []);
+});
+
+test("the form leaves every changed field open, and shortens an image only within its repository", () => {
+  const elsewhere = { spec: podSpec({ hostname: "h" }, { name: "it", image: "other.example/shop/it:v1" }, asRoot) };
+  const after = { ...daemonSet("v1", { team: "b" }), spec: { template: elsewhere } };
+  const { form } = shown(daemonSet("v1", {}, asRoot), after);
+  assert.match(form, /image: registry\.example\/shop\/it:v1 → other\.example\/shop\/it:v1/);
+  assert.match(form, /spec\.template\.spec\.hostname: \(absent\) → h/);
+  assert.match(form, /metadata\.annotations.*team/);
+});
+
+test("the card has three buttons, and the rest in a menu", () => {
+  const { buttons } = shown(null, daemonSet("v1"));
+  assert.deepEqual(
+    [buttons?.buttons, buttons?.more].map((some) => some?.map(({ label }) => label)),
+    [
+      ["Review and approve", "Deny", "I'm looking"],
+      ["Details", "Remind", "Cancel"],
+    ],
+  );
 });
 
 test("a risk that the change brings stands on the card, before what changes", () => {
-  const { card } = shown(null, daemonSet("v1"));
+  const { card, folded } = shown(null, daemonSet("v1"));
   assert.match(card, /pod-privileged.*container it is privileged.*\+ create/);
-  assert.doesNotMatch(card, /known risk/);
+  assert.equal(folded.card, "[]");
 });
 
 test("kubectl's own notes are no difference that an approver decides about", () => {

@@ -25,11 +25,23 @@ const noName = forbidden('users "guest" is forbidden: User "countersign" cannot 
 const unknown = refuse("not-linked", "You are not signed in.", "To sign in, type `/ops login`");
 
 test("where people sign in, what the cluster forbids them says first that they have not", async () => {
-  for (const refusal of [noPods, unknown]) {
+  const { message, hint } = await said({}, noPods);
+  assert.equal(message, "You are not signed in. Type `/ops login`, then try again.");
+  assert.ok(hint.startsWith(noPods.message), hint);
+});
+
+test("a refusal that says it already does not say it twice", async () => {
+  const noRule = refuse(
+    "not-linked",
+    "No rule allows it.",
+    "You are not signed in. Type `/ops login`, then try again.",
+  );
+  const byRule = refuse("not-linked", "It needs a sign-in.", "Type `/ops login`, then try again. Rule: sure-people.");
+  for (const refusal of [unknown, noRule, byRule]) {
     const { message, hint } = await said({}, refusal);
-    assert.equal(message, "You are not signed in. Type `/ops login`, then try again.");
-    assert.ok(hint.startsWith(refusal.message), hint);
+    assert.deepEqual(`${message} ${hint}`.match(/not signed in|\/ops login/g), ["not signed in", "/ops login"]);
   }
+  assert.equal((await said({}, byRule)).hint, "It needs a sign-in. Rule: sure-people.");
 });
 
 test("where nobody can sign in nobody is sent to", async () => {

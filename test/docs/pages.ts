@@ -17,6 +17,7 @@ import { editorSchema } from "./editor-schema.ts";
 import { guaranteesPage } from "./guarantees-page.ts";
 import { anchorOf } from "./headings.ts";
 import { diagnosisShape, planShape, riskShape } from "./json-shapes.ts";
+import { namesFile, namesPage } from "./names-page.ts";
 import { risksPage } from "./risks-page.ts";
 
 export interface Page {
@@ -38,6 +39,7 @@ export const pages: readonly Page[] = [
   { file: "docs/reference/cases.md", text: casesReference },
   { file: "docs/reference/audit-events.md", text: auditEventsPage },
   { file: "docs/reference/metrics.md", text: () => metricsPage(ofProcess) },
+  { file: namesFile, text: namesPage },
   { file: "countersign.schema.json", text: () => editorSchema(sections) },
 ];
 

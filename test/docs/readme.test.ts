@@ -28,7 +28,7 @@ test("every npm script that the README names exists", () => {
 
 test("every chat command and every command of the command line that the README shows exists", () => {
   assertKnown(
-    /(?:\/ops|"ana:) ([a-z-]+)/g,
+    /(?:\/ops|"ana:) (?!press )([a-z-]+)/g,
     [...verbs.values()].map(({ name }) => verbWord(name)),
   );
   assertKnown(

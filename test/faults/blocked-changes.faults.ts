@@ -15,6 +15,7 @@ import {
 } from "../support/blocked-changes.ts";
 import { approve, oneApproval, requestAndComplete, requestChange, sendCommand } from "../support/chat.ts";
 import { breakStore, fixStore } from "../support/failing-store.ts";
+import { holdPods } from "../support/held-pods.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { ana, ben, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
@@ -34,10 +35,11 @@ async function start(t: TestContext): Promise<Here> {
   return { testEnv, bot, clock, lines };
 }
 
-/** Time runs, so that the bot looks at its parts. */
-function hurry(t: TestContext, clock: JumpClock, stepMs = 1_000): void {
+/** Time runs, so that the bot looks at its parts. Returns what ends that. */
+function hurry(t: TestContext, clock: JumpClock, stepMs = 1_000): () => void {
   const hand = setInterval(() => clock.jump(stepMs), 50);
   t.after(() => clearInterval(hand));
+  return () => clearInterval(hand);
 }
 
 async function refusedWith({ testEnv }: Here, says: string): Promise<void> {
@@ -62,7 +64,7 @@ test("a full disk under the store", async (t) => {
 test("a second place that takes no checkpoints", async (t) => {
   const here = await start(t);
   const checkpoints = join(here.testEnv.directory, "checkpoints");
-  hurry(t, here.clock, 5_000);
+  const slowDown = hurry(t, here.clock, 5_000);
   while (!existsSync(checkpoints)) await new Promise((resolve) => setImmediate(resolve));
   renameSync(checkpoints, `${checkpoints}.away`);
   writeFileSync(checkpoints, "a file where the directory was");
@@ -72,12 +74,15 @@ test("a second place that takes no checkpoints", async (t) => {
     says,
     /no checkpoint was saved for five minutes \(the checkpoint directory .* can't be (read|written): it is not a directory/,
   );
+  // At this pace, the minute that a command may take is over in 600 ms.
+  slowDown();
   await refusedWith(here, says);
   assert.match(await sendCommand(here.testEnv, ana, "status checkout"), /Checkpoints are not kept/);
   // The runbook: the directory is there again, and writable.
   rmSync(checkpoints);
   mkdirSync(checkpoints);
   renameSync(`${checkpoints}.away`, checkpoints);
+  hurry(t, here.clock, 5_000);
   await assertClearedEverywhere(here, "checkpoints");
 });
 
@@ -98,7 +103,6 @@ test("a clock before the bot's own record", async (t) => {
 
 test("a halt", async (t) => {
   const here = await start(t);
-  hurry(t, here.clock);
   await sendCommand(here.testEnv, ana, "halt because the bot loops");
   const says = await assertReportedEverywhere(here, "halt");
   assert.match(says, /ana halted them: the bot loops/);
@@ -139,7 +143,8 @@ test("a restored backup", async (t) => {
 
 test("accepted settings that hold only after a restart", async (t) => {
   const { log, lines } = captureLog();
-  const testEnv = await startTestEnv(t, { config: oneApproval, podReadyMs: 4_000 });
+  const { podReadyMs, release } = holdPods();
+  const testEnv = await startTestEnv(t, { config: oneApproval, podReadyMs });
   const bot = await testEnv.startBot({ log });
   await requestAndComplete(
     testEnv,
@@ -153,6 +158,7 @@ test("accepted settings that hold only after a restart", async (t) => {
   const says = await assertReportedEverywhere({ testEnv, bot, lines }, "restart");
   assert.match(says, /restarted to apply new settings \(clusters\[0\]\.environment/);
   // The runbook: it starts anew by itself once nothing runs.
+  release(testEnv, "search");
   const starts = () => lines.filter(({ message }) => message === "countersign is listening").length;
   while (starts() < 2) await new Promise((resolve) => setTimeout(resolve, 20));
   assert.match(await sendCommand(testEnv, ana, "can-i restart production:shop/cart"), /Yes, after approval/);

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";
 import { systemClock } from "../../demo/slack/clock.ts";
+import { objsOf, textOf } from "../../demo/slack/read.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { idOf, messageText } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
@@ -153,5 +154,13 @@ function mustBeToldOnce(testEnv: TestEnv, history: History, { run, kill }: { run
   const messages = testEnv.slack.messages("#general").filter(({ text }) => text.endsWith(`(run ${run})`));
   const words = messages.map(messageText).join("\n");
   assert.match(words, says, `${where}: ${words}`);
-  assert.deepEqual([messages.length, words.match(/[✓✗] [a-z ]+(?=:)/g)], [1, steps], `${where}: ${words}`);
+  assert.deepEqual([messages.length, messages.flatMap(endedSteps)], [1, steps], `${where}: ${words}`);
+}
+
+const marks: Readonly<Record<string, string>> = { complete: "✓", error: "✗" };
+
+/** Steps that were skipped have no mark, and are left out. */
+function endedSteps({ blocks }: Message): readonly string[] {
+  const tasks = blocks.flatMap((block) => objsOf(block.tasks));
+  return tasks.flatMap(({ status, title }) => (status === "pending" ? [] : [`${marks[textOf(status)]} ${title}`]));
 }

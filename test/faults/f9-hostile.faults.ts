@@ -14,7 +14,8 @@ import { assertInvariants } from "./history/save.ts";
 import { sized } from "./history/size.ts";
 
 const seed = givenSeed();
-const everybody = [ana, ben, chloe, dev, eve, finn];
+/** Not dev, who uploads the manifests: a command may open a form after it is acknowledged, on top of theirs. */
+const typists = [ana, ben, chloe, eve, finn];
 const roomy = (text: string): string => `${text}limits:\n  votesPerMinute: 1000\n  commandsPerMinute: 1000\n`;
 
 const configMap = (name: string, data: string): string =>
@@ -61,7 +62,7 @@ test("F9: hostile inputs end as refusals in words; nothing crashes, nothing stan
   const typed = chance.shuffled(hostileStrings.flatMap(words)).slice(0, sized(1_000, 80));
   for (let first = 0; first < typed.length; first += 10)
     await Promise.all(
-      typed.slice(first, first + 10).map((text) => recorder.command(chance.pick(everybody), text, "#general")),
+      typed.slice(first, first + 10).map((text) => recorder.command(chance.pick(typists), text, "#general")),
     );
   let answered = 0;
   for (const [name, manifest] of Object.entries({ ...hostileYaml, ...large })) {

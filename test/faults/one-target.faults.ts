@@ -36,13 +36,16 @@ test("a second request waits for the holder by name; a rollback ends the watchin
   await t.test(
     "Guarantee (execution): A second change to an object waits for the first, and says which request it is waiting for",
     async () => {
-      faultOnce(testEnv.cluster, isWriteTo("locked"), { slowMs: 1_200 });
-      const first = await approved("restart shop/locked", "locked");
+      const [reached, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+      faultOnce(testEnv.cluster, isWriteTo("locked"), { heldUntil: released.promise }, reached.resolve);
       const second = await ask(testEnv, "scale shop/locked 2", "locked");
+      const first = await approved("restart shop/locked", "locked");
+      await reached.promise;
       await testEnv.vote(ben, second, "approve");
       await testEnv.vote(finn, second, "approve");
       await until(testEnv, second, `Waiting for ${idOf(first)}, which is changing the same target`);
       assert.equal(writesFor(testEnv.cluster, idOf(second)).length, 0);
+      released.resolve();
       await until(testEnv, first, "is done and verified");
       await until(testEnv, second, "is done and verified");
     },

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { website } from "../../demo/gitops/seed.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import { requestAnnotation } from "../../src/core/kube/kube.ts";
-import { nextStart } from "../../src/kubernetes/gitops/argo-cron.ts";
+import { nextStart } from "../../src/kubernetes/cron.ts";
 import { matchesGlob } from "../../src/kubernetes/gitops/argo-glob.ts";
 import { nextStopStep } from "../../src/kubernetes/gitops/operation.ts";
 import { checkSyncWindows } from "../../src/kubernetes/gitops/sync-windows.ts";

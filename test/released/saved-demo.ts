@@ -128,7 +128,7 @@ interface Manifest {
 
 function appOf({ features, oauth_config: { scopes }, settings }: Manifest): AppChange {
   const shortcuts = features.shortcuts.map(({ name, type, callback_id }) => ({ name, type, callbackId: callback_id }));
-  return { scopes: scopes.bot, events: settings.event_subscriptions.bot_events, shortcuts };
+  return { scopes: scopes.bot, events: settings.event_subscriptions.bot_events, shortcuts, suggestedPrompts: [] };
 }
 
 /** With the rights that people gave it then. Its time follows the clock, but not through long jumps. */

@@ -35,7 +35,7 @@ const faults = "run test:faults -- --minutes 1";
 test("CI runs every tier once, and names flaky files at its end", (t) => {
   const { code, output, calls } = runCi(t, {});
   const tiers = ["browser", "real", "postgres", "queues", "systems"].map((tier) => `run test:${tier}`);
-  assert.deepEqual(calls.toSorted(), [...always, ...tiers, faults, "run bench -- --quick"].toSorted());
+  assert.deepEqual(calls.toSorted(), [...always, ...tiers, faults, "run bench -- --quick --guards"].toSorted());
   assert.match(output, /FLAKY: one file\n\n== all of it: \d+ s\n$/);
   assert.equal(code, 0);
 });

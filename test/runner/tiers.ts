@@ -7,13 +7,15 @@ export interface Tier {
   readonly globalSetup?: string;
   /** Otherwise Node runs as many files at once as there are cores, less one. */
   readonly isSerial?: boolean;
+  /** Splits the files among this many runs at once, each with its own global set-up. For files that mostly wait. */
+  readonly shards?: number;
 }
 
 export const tiers: Readonly<Record<string, Tier>> = {
   browser: { timeoutMs: 300_000, globalSetup: "test/browser/global.ts" },
   postgres: { timeoutMs: 300_000, globalSetup: "test/postgres/global.ts", isSerial: true },
   queues: { timeoutMs: 300_000, globalSetup: "test/queues/global.ts", isSerial: true },
-  real: { timeoutMs: 1_800_000, globalSetup: "test/cluster/global.ts" },
+  real: { timeoutMs: 1_800_000, globalSetup: "test/cluster/global.ts", isSerial: true, shards: 2 },
   systems: { timeoutMs: 300_000 },
 };
 

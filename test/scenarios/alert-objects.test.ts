@@ -9,6 +9,7 @@ import { fakeAlertmanager } from "../../src/integrations/alertmanager/fake.ts";
 import { openStore } from "../../src/store/open.ts";
 import { summaryOf } from "../support/alert-story.ts";
 import { sendCommand } from "../support/chat.ts";
+import { fieldsOf, openFormOf } from "../support/forms.ts";
 import {
   alertOn,
   lineOf,
@@ -236,7 +237,8 @@ test("alerts of an ordinary monitoring set-up", async (t) => {
     await slack.as(ana).say("#general", "!note it began at noon");
     await until(testEnv, () => slack.ephemerals(ana).some(({ text }) => text.includes(`timeline of inc-${count + 1}`)));
     assert.match(await sendCommand(testEnv, ana, `incident timeline inc-${count + 1}`), /ana: it began at noon/);
-    assert.match(await sendCommand(testEnv, ana, "restart"), /needs a target|needs TARGET/);
+    await openFormOf(slack, ana, "restart");
+    assert.equal(fieldsOf(slack, ana).target?.initial, "");
   });
 });
 

@@ -14,6 +14,7 @@ import {
   sendCommand,
   waitForCardText,
 } from "../support/chat.ts";
+import { fieldsOf, openFormOf } from "../support/forms.ts";
 import { serveFake } from "../support/serve-fake.ts";
 import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
@@ -54,7 +55,6 @@ const answers: readonly (readonly [string, RegExp])[] = [
   ['silence service="" for 2h because x', /These matchers could hide every alert/],
   ["silence service!=checkout for 2h because x", /These matchers could hide every alert/],
   ["silence service=cart for 2d because x", /A silence can last up to 1d here.*\/ops silence service=cart for 24h/],
-  ["silence service=checkout because x", /silence needs DURATION .* Example: \/ops silence service=checkout for 2h/],
   ["silence service=checkout pod=~( for 1h because x", /can't read these matchers: error parsing regexp/],
   ["unsilence 00000000 because x", /No silence 00000000 is in force/],
 ];
@@ -63,6 +63,13 @@ for (const [text, says] of answers)
   test(`/ops ${text}`, async () => {
     assert.match((await sendCommand(testEnv, ana, text)).replaceAll(/\s+/g, " "), says);
   });
+
+test("a silence without its length opens the form", async () => {
+  await openFormOf(testEnv.slack, ana, "silence service=checkout because x");
+  const { matchers, for: length } = fieldsOf(testEnv.slack, ana);
+  assert.deepEqual([matchers?.initial, length?.initial, length?.isRequired], ["service=checkout", "", true]);
+  await testEnv.slack.as(ana).closeModal();
+});
 
 test("a diagnosis of a workload names the alerts of its service, and not those of others", async () => {
   assert.match(await sendCommand(testEnv, ana, "diagnose checkout --why"), /Alert HighErrorRate fires/);
@@ -146,4 +153,13 @@ test("can-i tells whether somebody may silence alerts", async () => {
 test("a freeze of the cluster holds for its silences", async () => {
   await requestAndComplete(testEnv, ana, "freeze production for 1h because of the audit");
   assert.match(await sendCommand(testEnv, ana, "silence service=checkout for 1h because x"), /frozen by ana/);
+});
+
+test("Home shows the firing alerts to those whom a rule lets read them", async () => {
+  const homeOf = async (user: string): Promise<string> => {
+    await testEnv.slack.as(user).openHome();
+    return JSON.stringify((await testEnv.slack.waitForHome(user, undefined, 30_000)).view);
+  };
+  assert.match(await homeOf(ana), /Broken now.*DiskFilling/);
+  assert.doesNotMatch(await homeOf(dev), /HighErrorRate|DiskFilling|Alerts could not/);
 });

@@ -205,7 +205,7 @@ test("fields that others changed are asked about in the form: who set what, and 
 });
 
 test("a verb that takes a manifest opens a form; nothing else does", async () => {
-  assert.match(await sendCommand(testEnv, ana, "apply -f x.yaml"), /a form opens for the manifest/);
+  assert.match(await sendCommand(testEnv, ana, "apply -f x.yaml"), /Did you mean `\/ops apply`/);
   assert.deepEqual(errorsOf(testEnv), []);
   assert.deepEqual(slackViolationsOf(testEnv.slack), []);
   await testEnv.stopBot();

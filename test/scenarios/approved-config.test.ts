@@ -19,6 +19,7 @@ import {
   sendCommand,
   waitForCardText,
 } from "../support/chat.ts";
+import { holdPods } from "../support/held-pods.ts";
 import { withMapping } from "../support/linked.ts";
 import { scriptedProvider } from "../support/scripted-provider.ts";
 import { ana, ben, chloe, startTestEnv, type TestEnv } from "../support/test-env.ts";
@@ -189,7 +190,12 @@ test("who is on call, and what can be granted, hold from the countersignature on
 });
 
 test("what a cluster is holds once the bot has started anew by itself; in between nothing is changed", async (t) => {
-  const testEnv = await startTestEnv(t, { config: (text) => oneApproval(withStaging(text)), podReadyMs: 2_000 });
+  // The bot puts its restart off while a rollout goes on, so this one is held.
+  const { podReadyMs, release } = holdPods();
+  const testEnv = await startTestEnv(t, {
+    config: (text) => oneApproval(withStaging(text)),
+    podReadyMs,
+  });
   const { log, anew } = twice();
   await testEnv.startBot({ log });
   await requestAndComplete(
@@ -208,6 +214,7 @@ test("what a cluster is holds once the bot has started anew by itself; in betwee
     await sendCommand(testEnv, ana, "restart production:shop/cart because it hangs"),
     /Changes are refused until the bot has restarted to apply new settings \(clusters\[0\]\.environment\)/,
   );
+  release(testEnv, "search");
   await anew;
   assert.match(
     await sendCommand(testEnv, ana, "can-i restart production:shop/cart"),

@@ -24,8 +24,8 @@ test("a pasted or corrected command is understood; an edit is answered once, and
   for (const text of ["```get pods -n data```", "```\n$ kubectl get pods \\\n  -n data\n```", "/ops get pods -n data"])
     assert.match((await say(text)).says, pods, text);
 
-  const typo = await say("gett pods -n data");
-  assert.match(typo.says, /“gett”/);
+  const typo = await say("got pdos -n data");
+  assert.match(typo.says, /asks for no command/);
   assert.match((await edit(typo.ts, "get pods -n data")).says, pods);
 
   const wrong = await say("restrt shop/cart because it leaks");

@@ -35,7 +35,7 @@ test("canaries on one bot", async (t) => {
     const id = await startApprovedRun(testEnv, `canary storefront/${name} v2 --steps 10,100`);
     await until(testEnv, () => galleryPercent(objects, name) === 10);
     await nextLook();
-    const message = await waitForCanaryText(testEnv, id, /Step 1 of 2.*10\/100/);
+    const message = await waitForCanaryText(testEnv, id, /Step 1 of 2.*10\/100.*● 10%.*○ 100%/);
     const ends = async (says: RegExp, percent: number) => {
       await waitForCanaryText(testEnv, id, says);
       assert.equal(galleryPercent(objects, name), percent);

@@ -57,7 +57,7 @@ test("going back from a rollout that is stuck names only what is true: the ready
     spec: { minAvailable: 4, selector: { matchLabels: selectorOf("checkout") } },
   });
   const back = await sendCommand(testEnv, ana, "rollback checkout --dry-run");
-  assert.match(back, /3 ready pods of production:shop\/deployment\/checkout already run so and stay/);
+  assert.match(back, /production:shop\/deployment\/checkout keeps 3 ready pods that already have this template/);
   assert.doesNotMatch(back, /all-pods-restart|pdb-blocks/);
   assert.match(
     await sendCommand(testEnv, ana, "restart checkout --dry-run"),

@@ -94,18 +94,18 @@ const flat = (text: string) => {
 const answers: readonly (readonly [string, RegExp, string?])[] = [
   [
     "dataos-ctl get -t workflow -w public",
-    /1 workflow resource of anaexample .*NAME VERSION TYPE WORKSPACE STATUS RUNTIME OWNER orders-nightly v1 workflow public active failed anaexample Others own 2 more/,
+    /1 workflow resource of anaexample .*NAME RUNTIME STATUS VERSION TYPE WORKSPACE OWNER orders-nightly failed active v1 workflow public anaexample Others own 2 more/,
   ],
   ["dataos get -t workflow -a", /3 workflow resources in public/],
   ["dataos-ctl get -t secret -n warehouse -d", /^(?!.*sample-login-value).*login: "?\(hidden\)/],
   [
     'dataos-ctl -i "orders-nightly | v1 | workflow | public" get runtime',
-    /JOB NAME STACK .* failed 2\/2 .*NODE NAME .* enrich-1-driver/,
+    /: failed .*2 of 2 nodes ended.*NODE NAME PHASE .*CONTAINERS enrich-1-driver failed .*JOB NAME STACK/,
   ],
   ["dataos log orders-nightly --node enrich-1-driver -l 1", /^(?!.*Reading).*locked by a compaction/],
   [
     "dataos schedules",
-    /orders-nightly run 0 2 \* \* \* Europe\/Berlin \d{4}-\d\d-\d\d 0[23]:00.* it is paused minerva scale to 2 0 7/,
+    /\d{4}-\d\d-\d\d 0[23]:00 orders-nightly run 0 2 \* \* \* Europe\/Berlin it is paused churn-features .* minerva scale to 2 0 7/,
   ],
   ["dataos run nightly", /DataOS has no workflow nightly in public\./],
   ["dataos run clicks-stream", /is running now/],

@@ -49,6 +49,10 @@ test("Guarantee (kubernetes): A drain evicts only the approved pods, each once, 
     "the budget's name on the card",
     60_000,
   );
+  assert.match(
+    await waitForCardText(testEnv, card, /./),
+    /✓ Cordon the node\n● Evict \d+ pods.*\n○ Wait until the pods are gone/,
+  );
   allows(testEnv, 1);
   const said = await waitForCardText(testEnv, card, /is done and verified/);
   assert.match(
@@ -65,8 +69,8 @@ test("Guarantee (kubernetes): A drain evicts only the approved pods, each once, 
   assert.equal(first?.path, `/api/v1/nodes/${node}`);
 });
 
-test("a halt ends a drain between two evictions, and the card says how far it came", async (t) => {
-  const testEnv = await startTestEnv(t, { config: oneApproval });
+test("a halt ends a drain between two evictions, and the card says how far it came, also in basic blocks", async (t) => {
+  const testEnv = await startTestEnv(t, { config: (text) => `${oneApproval(text)}slackBlocks: basic\n` });
   await testEnv.startBot({ clock: fastClock(4) });
   const node = nodeOfPayments(testEnv);
   allows(testEnv, "100%");
@@ -74,6 +78,7 @@ test("a halt ends a drain between two evictions, and the card says how far it ca
   await approve(testEnv, ben, card);
   const waits = () => /aiting to evict payments-/.test(JSON.stringify(testEnv.slack.messages(card.channel)));
   await testEnv.slack.waitUntil(() => (waits() ? true : undefined), "it waits for the budget", 60_000);
+  assert.match(await waitForCardText(testEnv, card, /./), /✅ Cordon the node/);
   await sendCommand(testEnv, ana, "halt because we look at something");
   const said = await waitForCardText(testEnv, card, /failed/);
   assert.match(said, /\d of \d changes were written, \d were not\./);

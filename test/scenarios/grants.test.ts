@@ -290,7 +290,7 @@ async function refusedWith(t: TestContext): Promise<void> {
     ],
     [`grant <@${dev}> read-logs on shop for 0s because x`, /0s is too short/],
     [`grant <@${dev}> read-logs on shop for 9m --as token because x`, /makes no token for less than 10m/],
-    [`grant <@${dev}> read-logs on shop for two hours because x`, /“two” is not a duration|does not take/],
+    [`grant <@${dev}> read-logs on shop for ages because x`, /“ages” is not a duration/],
     [`grant <@${dev}> read-logs on production: for 1h because x`, /granted in one namespace/],
     [`grant <@${dev}> see-nodes on shop for 1h because x`, /granted on a whole cluster/],
     [`grant <@${dev}> shell on shop for 1h because x`, /pods\/exec.*would outlive the grant/s],

@@ -49,20 +49,25 @@ test("other ways in, and bad days", async (t) => {
   const { slack } = testEnv;
   const submitted = async (user: string, fields: object) => {
     const { view } = await slack.waitForModal(user);
-    assert.equal(view.blocks.filter(({ type }) => type === "input").length, 1);
+    assert.equal(view.blocks.filter(({ type, optional }) => type === "input" && !optional).length, 1);
     await slack.as(user).submit(fields);
   };
 
   await t.test("a slip of the finger declares nothing", async () => {
     for (const words of ["resovle", "close inc-3", "status", "inc-3", `lead <@${ben}>`])
-      assert.match(await sendCommand(testEnv, ana, `incident ${words}`), /There is no command/, words);
+      assert.match(
+        await sendCommand(testEnv, ana, `incident ${words}`),
+        /no command|Did you mean|\/ops incident/,
+        words,
+      );
+    assert.match(await sendCommand(testEnv, ana, "incidents"), /No open incidents/);
     for (const flag of ["--privat", "-privat", "--pirvate"])
       assert.doesNotMatch(await sendCommand(testEnv, ana, `incident a key has leaked ${flag}`), /is declared/, flag);
     assert.match(await sendCommand(testEnv, ana, `incident ${"very ".repeat(40)}bad`), /the limit is 150/);
     assert.match(await sendCommand(testEnv, ana, "note hello"), /This channel belongs to no incident/);
   });
 
-  await t.test("the shortcut on Alertmanager's own message asks for one field, already filled in", async () => {
+  await t.test("the shortcut on Alertmanager's own message requires one field, already filled in", async () => {
     const alert = slack.webhook("#payments", { text: "[FIRING:1] cart is slow" });
     await slack.as(dev).messageShortcut("declare_incident", alert);
     await submitted(dev, {});

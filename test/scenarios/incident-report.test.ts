@@ -36,12 +36,18 @@ test("the report of an incident", async (t) => {
     const message = await slack.waitForMessage((one) => fileIn(one, name) !== undefined, 60_000);
     return { channel: message.channel, text: String(fileIn(message, name)?.content) };
   };
+  /** Those that are seen without opening a thread. */
+  const plotsIn = (channel: string) =>
+    slack
+      .messages(channel)
+      .flatMap(({ files, threadTs }) => (threadTs ? [] : files.map((id) => slack.file(id)?.name)))
+      .filter((name) => name?.endsWith(".png"));
   const handIn = (content: string | Buffer, says: RegExp) =>
     waitForEphemeral(testEnv, ben, says, () =>
       slack.as(ben).say(room, "!incident report save", { fileIds: [slack.as(ben).upload("report.md", content).id] }),
     );
 
-  await t.test("resolving drafts it: a file, plots and a canvas", async () => {
+  await t.test("resolving drafts it: a file, one plot and a canvas", async () => {
     await pressLabel(testEnv, ana, summary, "I lead");
     await pressLabel(testEnv, ana, await waitForPost(testEnv, room, /Not affected/), "Roll back");
     const card = await cardOf(testEnv, requestIn(messageText(await waitForPost(testEnv, room, /r-[0-9a-z]{7}\b/))));
@@ -51,8 +57,11 @@ test("the report of an incident", async (t) => {
     await waitForEphemeral(testEnv, ana, /in the timeline/, () =>
       slack.as(ana).say(room, "!note support has 40 tickets"),
     );
-    await sendCommand(testEnv, ana, "incident resolve inc-1 the rollback worked");
+    const told = slack.ephemerals(ana).length;
+    await slack.as(ana).command(room, "/ops", "incident resolve the rollback worked");
     const { text } = await shared("inc-1-report-v1.md");
+    assert.equal(slack.ephemerals(ana).length, told, "the channel's message is the only confirmation");
+    await waitForPost(testEnv, room, /Report of inc-1.*What broke.*Why \(guess\).*Release 42.*What fixed it/);
     assert.match(
       text,
       /Roll back.*done and verified.*Ana.* requested it\. Ben.* and Finn.* approved it\. \(\[request r-/i,
@@ -60,6 +69,7 @@ test("the report of an incident", async (t) => {
     assert.match(text, /40 tickets \(record \d+, \[message\]\(http/);
     assert.match(text, /inc-1-plot-1.png.*Peak.*\(metric errors production:shop\/checkout\)/);
     assert.match((await shared("inc-1-plot-1.png")).text, /^.PNG/);
+    assert.deepEqual(plotsIn(room), ["shop-checkout-failed-requests.png", "inc-1-plot-1.png"]);
     await until(testEnv, () => canvas() === text);
     await waitForEphemeral(testEnv, ana, /Version 1, drafted by the bot/, () =>
       pressLabel(testEnv, ana, summary, "Report"),
@@ -129,8 +139,8 @@ test("the report of an incident", async (t) => {
     await slack.waitUntil(() => slack.channel(room)?.archived || undefined, "the archived channel", 60_000);
     await waitForPost(testEnv, room, /Final report of inc-1.*Version 6/);
     assert.equal((await shared("inc-1-report-v6.md")).text, "The last word\n");
-    for (const typed of ["incident list", "incident report inc-9"])
-      assert.match(await sendCommand(testEnv, ana, typed), /List of incidents:.*\/ops incidents/s);
+    assert.match(await sendCommand(testEnv, ana, "incident list"), /^\/ops incidents$/m);
+    assert.match(await sendCommand(testEnv, ana, "incident report inc-9"), /List of incidents:.*\/ops incidents/s);
     assert.match(await sendCommand(testEnv, ana, "incidents --since 1d"), /Last 1d: no incidents/);
   });
   assert.deepEqual(slackViolationsOf(slack), []);
@@ -140,7 +150,8 @@ test("the report of an incident", async (t) => {
     const generatorURL = `/graph?${new URLSearchParams({ "g0.expr": `${query} > 0.05` })}`;
     await testEnv.fire([alertOn("gateway", {}, { generatorURL })]);
     const id = /inc-\d+/.exec((await waitForPost(testEnv, "#platform-approvals", /gateway/)).text)?.[0];
+    await shared("shop-gateway-high-error-rate.png");
     await sendCommand(testEnv, ana, `incident resolve ${id}`);
-    assert.match((await shared(`${id}-report-v1.md`)).text, /\(metric sum[^>\n]*$/m);
+    assert.match((await shared(`${id}-report-v1.md`)).text, /shop\/gateway: high error rate.*\(metric sum[^>\n]*$/m);
   });
 });

@@ -12,6 +12,7 @@ import {
 } from "../support/chat.ts";
 import {
   declareIncident,
+  lineOf,
   pressLabel,
   startIncidentTestEnv,
   until,
@@ -47,6 +48,10 @@ test("checkout fails: Ana declares it, Ben leads, two approve the rollback, and 
     await slack.waitForModal(ben);
     await slack.as(ben).submit({ severity: "P1" });
     await waitForPost(testEnv, room, /changed the severity from P2 to P1/);
+    const updated = await waitForPost(testEnv, call.channel, /P1 checkout is failing.*Lead: Ben/i);
+    assert.equal(updated.ts, call.ts);
+    assert.ok(lineOf(updated).includes(slack.channel(room).id), "it links to the channel");
+    assert.doesNotMatch(lineOf(updated), /I lead/);
   });
 
   await t.test("Dev declares the same, is offered the open one, and catches up", async () => {
@@ -54,7 +59,7 @@ test("checkout fails: Ana declares it, Ben leads, two approve the rollback, and 
     const offer = await waitForEphemeral(testEnv, dev, /inc-1 is already open/, () =>
       slack.as(dev).command("#general", "/ops", "incident Nobody can pay: Checkout!"),
     );
-    await waitForEphemeral(testEnv, dev, /You come in after \dm[\s\S]*Lead:.* Ben[\s\S]*Still to check/i, () =>
+    await waitForEphemeral(testEnv, dev, /You come in after \d+m[\s\S]*Lead:.* Ben[\s\S]*Still to check/i, () =>
       pressLabel(testEnv, dev, offer, "Join"),
     );
     assert.ok(!slack.messages(room).some((one) => /You come in/.test(one.text)));
@@ -119,6 +124,7 @@ test("checkout fails: Ana declares it, Ben leads, two approve the rollback, and 
   await t.test("it is resolved and archived, and reopens in a new channel that links the old one", async () => {
     await pressLabel(testEnv, chloe, summary, "Resolve");
     await waitForPost(testEnv, "#general", /checkout is failing \(resolved\)/);
+    await waitForPost(testEnv, room, /Checklist service-down.*Not checked: Events/);
     await jumpWhenIdle(testEnv, clock, () => 3 * 86_400_000);
     await until(testEnv, () => slack.channel(room).archived);
     assert.match(await sendCommand(testEnv, ana, "incident reopen INC-1 it fails again"), /inc-1 is open/);

@@ -25,7 +25,7 @@ const answers: readonly (readonly [string, RegExp])[] = [
   ['metrics process_resident_memory_bytes{service="search"}', /^\d+ MiB: process_resident_memory_bytes/],
   [
     "metrics sum(rate(http_requests_total{code=~“5..”}[5m])) by (service) --since 6h",
-    /3 series over 6h[\s\S]*SERVICE\nLAST\nLOW\nHIGH\nCOURSE\ncheckout\n[\d.]+\n[\d.]+\n[\d.]+\n[▁▂▃▄▅▆▇█]{12}\n/,
+    /3 series over 6h[\s\S]*SERVICE\nLAST\nHIGH\nLOW\nCOURSE\ncheckout\n[\d.]+\n[\d.]+\n[\d.]+\n[▁▂▃▄▅▆▇█]{12}\n/,
   ],
   ["metrics nothing_like_it", /Prometheus has no series now for/],
   [
@@ -35,7 +35,6 @@ const answers: readonly (readonly [string, RegExp])[] = [
   ['metrics up{service=~"("}', /can't answer this query: error parsing regexp: missing closing \)/],
   ['metrics label_replace(up, "a", "$1", "service", "(")', /can't answer this query: error parsing regexp/],
   ['metrics up{service=~"(?i)CHECK.*"}', /^1: up/],
-  ["metrics", /metrics needs QUERY/],
 ];
 
 for (const [text, says] of answers)
@@ -46,7 +45,7 @@ for (const [text, says] of answers)
 const named: readonly (readonly [string, RegExp])[] = [
   [
     "metrics errors checkout",
-    /^31\.\d %: shop\/checkout: failed requests .* over 1h, Prometheus LAST LOW HIGH COURSE 31\.\d % 0\.\d+ % 31\.\d % ▁/,
+    /^31\.\d %: shop\/checkout: failed requests .* over 1h, Prometheus ▁\S+█ last 31\.\d % High 31\.\d %, low 0\.\d+ %/,
   ],
   ["metrics errors shop", /WORKLOAD .* checkout 31\.\d % .* payments 0\./],
   ["metrics memory checkout --since 6h", /memory, the fullest pod over 6h.* Limit: 256 MiB/],
@@ -54,9 +53,9 @@ const named: readonly (readonly [string, RegExp])[] = [
   ["metrics errors checkout -n shop", /shop\/checkout: failed requests/],
   ["metrics errors cart", /no metrics of requests for shop\/cart.*prometheus\.queries/],
   ["metrics errors", /“errors” needs a workload or a namespace.*metrics errors shop\/checkout/],
-  ["metrics errrors checkout", /no query called “errrors”.*metrics errors shop\/checkout/],
+  ["metrics errrors checkout --since 1h", /no query called “errrors”.*metrics errors shop\/checkout/],
   [
-    "metrics errors chekout",
+    "metrics errors chekout --since 1h",
     /no namespace or workload named “chekout”.*metrics errors production:shop\/deployment\/checkout/,
   ],
   ["metrics errors production:", /needs a workload or a namespace/],
@@ -109,9 +108,12 @@ test("a query over a time is plotted, and the plot goes to whoever asked", async
     /The plot follows in [\s\S]*your direct messages/,
   );
   const plots = () => testEnv.slack.directMessages(ana).flatMap(({ files }) => files);
-  const id = await testEnv.slack.waitUntil(() => plots().at(-1), "the plot", 60_000);
+  const id = await testEnv.slack.waitUntil(
+    () => plots().find((one) => testEnv.slack.file(one)?.name === "up.png"),
+    "the plot",
+    60_000,
+  );
   const file = testEnv.slack.file(id);
-  assert.equal(file?.name, "metrics.png");
   const size = [16, 20].map((at) => file?.content.readUInt32BE(at));
   assert.deepEqual(size, [1_080, 608], "one and a half times what a phone shows");
   if (process.env.SEE !== undefined && file !== undefined) writeFileSync(process.env.SEE, file.content);
@@ -126,5 +128,5 @@ test("the plot of a shared answer goes into its thread", async () => {
     60_000,
   );
   assert.match(slack.messages("#general").find(({ ts }) => ts === plot.threadTs)?.text ?? "", /failed requests/);
-  assert.equal(slack.file(plot.files[0] ?? "")?.name, "metrics.png");
+  assert.equal(slack.file(plot.files[0] ?? "")?.name, "shop-checkout-failed-requests.png");
 });

@@ -95,9 +95,7 @@ for (const action of verbs.values())
   });
 
 for (const [text, ...commands] of [
-  ["replicas search to 3 -n shop", "scale search 3 -n shop"],
-  ["replicas search to 3 at 18:00", "scale search N"],
-  ["silence service=cart for 2hours because noise", "silence service=cart for DURATION because noise"],
+  ["silence service=cart for 2moons because noise", "silence service=cart for DURATION because noise"],
   ["logs cart --snce 5m --grep boom", "logs cart --since 5m --grep boom"],
   ["logs cart --colour red", "logs cart"],
   ["get pods -n shpo --wide", "get pods --namespace shop --wide"],

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";
 import { messageText, sendCommand } from "../support/chat.ts";
+import { fieldsOf, openFormOf } from "../support/forms.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import {
   ask,
@@ -198,7 +199,9 @@ test("a delegate is asked and votes in the delegator's place, never for what the
     await sendCommand(testEnv, chloe, `delegate <@${dev}> payments-leads for 30d because of my holiday`),
     /at most 7d, not for 30d/,
   );
-  assert.match(await sendCommand(testEnv, chloe, `delegate <@${dev}> payments-leads for 2d`), /needs a reason/);
+  await openFormOf(testEnv.slack, chloe, `delegate <@${dev}> payments-leads for 2d`);
+  assert.equal(fieldsOf(testEnv.slack, chloe).reason?.isRequired, true);
+  await testEnv.slack.as(chloe).closeModal();
   const made = await sendCommand(testEnv, chloe, `delegate <@${dev}|dev> payments-leads for 2d because of my holiday`);
   const id = /d-[0-9a-z]{7}/.exec(made)?.[0] ?? "";
   assert.match(made, /can approve for you in.*payments-leads/s);
@@ -291,14 +294,13 @@ test("the Home shows what I could countersign, on shift first and with a link to
     return JSON.stringify(view.view);
   };
   const chloes = await homeOf(chloe, "You are on call");
-  assert.match(
-    chloes,
-    /Waiting for me.*requested by ana.*My requests.*You have not requested anything yet.*My access.*You have no temporary access.*Temporary.*finn.*can approve for chloe.*Recent changes/s,
-  );
+  assert.match(chloes, /Waiting for me.*requested by ana.*Review and approve.*Temporary.*finn.*can approve for chloe/s);
+  assert.doesNotMatch(chloes, /My requests|My access|My recent targets|Recent changes/, "empty sections are left out");
   assert.ok(chloes.includes(`/archives/${card.channel}/p${card.ts.replace(".", "")}`), "its card is one press away");
-  assert.ok(!chloes.includes("open-approve"), "votes only from the card");
-  assert.match(await homeOf(ana, "My requests"), /Nothing waits for you.*waits to be approved: Restart one/s);
-  assert.match(await homeOf(eve, "Temporary"), /No freeze, no halt, no delegation/);
+  const anas = await homeOf(ana, "My requests");
+  assert.match(anas, /My recent targets.*shop\/one.*My requests.*waits to be approved: Restart one.*Called: .*Remind/s);
+  assert.doesNotMatch(anas, /Waiting for me|open-approve/);
+  assert.doesNotMatch(await homeOf(eve, "Updated"), /Temporary|open-approve/);
   assert.deepEqual(slackViolationsOf(slack), []);
 });
 
@@ -314,13 +316,9 @@ test("the Home shows what is not about oneself to those alone whom a rule lets r
     const view = await slack.waitForHome(user, (one) => JSON.stringify(one).includes(words));
     return JSON.stringify(view.view);
   };
-  assert.match(await homeOf(ana, "Recent changes"), /All changes are halted.*Recent changes/s);
-  const eves = await homeOf(eve, "Recent changes");
-  assert.match(
-    eves,
-    /Temporary.*Not shown: You may not use “temp”.*Recent changes.*Not shown: You may not use “approvals”/s,
-  );
-  assert.doesNotMatch(eves, /halted|Halt/);
+  assert.match(await homeOf(finn, "Recent changes"), /Broken now.*checkout.*All changes are halted.*Recent changes/s);
+  const eves = await homeOf(eve, "Nothing waits for you");
+  assert.doesNotMatch(eves, /halted|Halt|Temporary|Recent changes|Broken now|checkout/);
 });
 
 test("a button that somebody made with a stolen token lends nobody's groups", async (t) => {

@@ -59,9 +59,10 @@ const signatures: readonly (readonly [RegExp, (words: RegExpExecArray) => string
   [/^It would need (.*) \(rules? (.*)\)\.$/m, ([, need, rules]) => `${need} by ${rules}`],
   [/^Needs (.*): rules? (.*)\.$/m, ([, need, rules]) => `${need} by ${rules}`],
   [/^It would run at once/m, () => "allowed"],
-  [/^Allowed/m, () => "allowed"],
+  [/^(?:Allowed|Yes: )/m, () => "allowed"],
   [/^Rule: (.*)\. Details: $/m, ([, rule]) => `refused by ${rule}`],
   [/^Refused by (.*?):/m, ([, rule]) => `refused by ${rule}`],
+  [/^No: .*\((?:rule|freeze) (.*)\)$/m, ([, rule]) => `refused by ${rule}`],
 ];
 
 function answerIn(text: string): string {

@@ -1,15 +1,22 @@
 // Tests one bot on all the real programs of an ordinary company, where the features meet.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { pressablesOf } from "../../demo/slack/block-ids.ts";
+import { watchAccount, watchesSection, watchRules } from "../../demo/watches.ts";
+import { watchReads } from "../../src/cli/rbac-verbs.ts";
+import { watchAccountObjects } from "../../src/kubernetes/rbac-watches.ts";
 import { startCompany } from "../cluster/company/start.ts";
-import { output } from "../cluster/test-cluster.ts";
+import { createNamespace, output } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
 import { adviceFor, followAdvice } from "../support/advice.ts";
-import { sendCommand } from "../support/chat.ts";
-import { ana } from "../support/test-env.ts";
+import { approve, messageText, sendCommand, waitForCardText } from "../support/chat.ts";
+import { ana, ben } from "../support/test-env.ts";
+
+const withWatches = (config: string): string =>
+  `${config.replace("  rules:\n", `  rules:\n${watchRules("groups: engineers")}`)}accounts:\n${watchAccount}${watchesSection}`;
 
 test("an ordinary company", async (t) => {
-  const { cluster, place, trino } = await startCompany(t);
+  const { cluster, place, trino } = await startCompany(t, withWatches);
   const admin = (...args: readonly string[]) => output(cluster.kubectl("admin", ...args));
   const saysSoon = (command: string, wanted: RegExp) =>
     until({ what: command, withinMs: 120_000, everyMs: 1_000 }, async () => {
@@ -52,4 +59,41 @@ test("an ordinary company", async (t) => {
     const id = await trino.submit("SELECT * FROM TABLE(sequence(start => 1, stop => 20000000))");
     await saysSoon("queries", new RegExp(id));
   });
+
+  await t.test(
+    "a bad release in a watched namespace is posted once, is rolled back from there, and turns green",
+    async () => {
+      const { slack } = place;
+      const rights = { apiVersion: "v1", kind: "List", items: watchAccountObjects(watchReads(), null) };
+      await output(cluster.kubectlWithInput("admin", JSON.stringify(rights), "apply", "-f", "-"));
+      await createNamespace(cluster, "sales");
+      await admin("-n", "sales", "create", "deployment", "cart", "--image=registry.test/cart:v1", "--replicas=2");
+      await admin("-n", "sales", "rollout", "status", "deploy/cart", "--timeout=60s");
+      await slack.as(ana).command("#shop", "/ops", "watch sales/ --topics problems");
+      const problems = () => slack.messages("#shop").filter(({ text }) => text.includes("sales/cart"));
+
+      await admin("-n", "sales", "set", "image", "deploy/cart", "*=registry.test/cart:v2-broken");
+      const posted = await slack.waitUntil(() => problems()[0], "the problem in #shop", 30_000);
+      assert.match(
+        messageText(posted),
+        /sales\/cart is failing.*Release 2 ends with exit code 1.*cart:v1 → cart:v2-broken/s,
+      );
+
+      const fix =
+        pressablesOf(posted.blocks).find(({ value }) => value.includes("rollback")) ?? assert.fail(posted.text);
+      await slack.as(ana).click({ channel: posted.channel, ts: posted.ts }, fix.id);
+      const card = await place.card(({ text }) => /cart.*waits to be approved/.test(text));
+      await approve(place, ben, card);
+      await waitForCardText(place, card, /is done and verified/);
+      assert.match(await admin("-n", "sales", "get", "deploy/cart", "-o=jsonpath={..image}"), /cart:v1$/);
+
+      const green = await slack.waitUntil(
+        () => problems().find(({ text }) => /^Over after/.test(text)),
+        "green",
+        60_000,
+      );
+      assert.equal(green.ts, posted.ts);
+      assert.equal(problems().filter(({ text }) => /exit code/.test(text)).length, 1);
+    },
+  );
 });

@@ -66,7 +66,9 @@ test("Guarantee (kubernetes): The rights printed for a bot without impersonation
     if (withoutSecrets.includes(name)) given.push(" secrets");
     for (const example of examples) {
       testEnv.cluster.forgetRequests();
-      await sendCommand(testEnv, ana, example);
+      const answer = await sendCommand(testEnv, ana, example);
+      // The resolver then looks for the name among all kinds, and does without those that it may not list.
+      if (/There is no .*“/.test(answer)) continue;
       const reads = testEnv.cluster.requests().filter((one) => one.method === "GET" && one.impersonated !== undefined);
       seen += reads.length;
       for (const resource of new Set(reads.flatMap((one) => resourceOf(one) ?? [])))

@@ -1,6 +1,7 @@
 // Tests every read-only command through the whole bot.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { deployment } from "../../demo/cluster/seed/workload.ts";
 import { idOf, messageText, oneApproval, requestChange, sendCommand } from "../support/chat.ts";
 import { fastClock } from "../support/fast-clock.ts";
 import { sharedTestEnv } from "../support/shared-test-env.ts";
@@ -13,6 +14,8 @@ const testEnv = await sharedTestEnv({
       "  - name: night\n    members: [U0ANA0001]\n  - name: platform\n",
     ),
 });
+// Its name is a kind too.
+testEnv.cluster.objects.put(deployment({ namespace: "data", name: "jobs", image: "jobs:v1", replicas: 1 }));
 await testEnv.startBot({ clock: fastClock(5) });
 const id = idOf(await requestChange(testEnv, ana, "rollback checkout because it crashes"));
 
@@ -33,13 +36,20 @@ const answers: readonly (readonly [string, RegExp, RegExp?])[] = [
   ["whoami", /night/],
   ["can-i rollback checkout", /Yes, after approval \(rule two-people/],
   ["can-i delete ns/shop", /No: Namespaces are not deleted from chat\. \(rule no-namespace-deletes\)/],
+  ["can-i delete pods -n shop", /Yes, after approval \(rule two-people/],
+  ["can-i delete namespaces", /No: Namespaces are not deleted from chat/],
+  ["can-i delete -n shop", /It depends on the kind.*No: Namespaces.*Yes, after approval.*can-i delete KIND -n shop/s],
+  ["can-i restart pods -n shop", /restart does not work on pods/],
+  ["can-i restart jobs -n data", /Yes, after approval/],
+  ["can-i restart jobs -n shop", /restart does not work on jobs/],
+  ["can-i delete pods -n sohp", /no namespace “sohp”/],
   ["can-i fly", /Unknown command “fly”/],
   ["approvals", /Roll back checkout/],
   ["approvals --mine", /Roll back checkout/],
   ["audit request.created --limit 1", /1 found[\s\S]*asked to/],
   ["audit verify", /Not verifiable yet|entries/],
-  ["rollout undo deployment/checkout", /Type \n\/ops rollback deployment\/checkout/],
-  ["rolback checkout", /Did you mean \n\/ops rollback checkout\n\?/],
+  ["rollout undo deployment/checkout", /Did you mean \n\/ops rollback deployment\/checkout/],
+  ["rolback checkout", /If it has a typo, type \n\/ops rollback checkout/],
   ["rollback chekcout", /Did you mean [\s\S]*\/ops rollback production:shop\/deployment\/checkout/],
   ["status “shop”", /production:shop/],
 ];

@@ -41,7 +41,7 @@ test("changes by kubectl and by the bot stand in one list, each once, and outliv
   assert.doesNotMatch(seen, /was scaled/, "the bot's own change is told once");
   assert.doesNotMatch(seen, /not-to-be-seen|PAYMENTS_URL/);
   const search = await changes(testEnv, "shop/search");
-  assert.match(search, /Deployment search got a new image: \S+ → search:v9, by kubectl-edit/);
+  assert.match(search, /Deployment search got a new image: search:\S+ → v9, by kubectl-edit/);
   assert.match(search, edited, "its pods use this ConfigMap");
   assert.doesNotMatch(await changes(testEnv, "shop/payments"), /checkout-settings|cart/);
 

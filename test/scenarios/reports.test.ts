@@ -1,7 +1,7 @@
 // Tests scheduled reports: a read-only account runs a command, and any follow-up is left to people.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { idOf, messageText, requestChange } from "../support/chat.ts";
+import { idOf, messageText } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { grantPrinted, viewBinding } from "../support/linked.ts";
 import { ana, startTestEnv, type TestEnv } from "../support/test-env.ts";
@@ -58,9 +58,17 @@ test("a report comes at its time, read by impersonation where everybody else is 
   assert.match(messageText(post), /\/ops status shop[\s\S]*checkout/);
   const asked = testEnv.cluster.requests().flatMap(({ impersonated }) => impersonated ?? []);
   assert.ok(asked.every(({ user }) => user === "countersign-reports"));
-  await testEnv.slack.as(ana).click({ channel: post.channel, ts: post.ts }, buttonOf(post.blocks, "Plan a rollback"));
-  await testEnv.slack.waitUntil(() => testEnv.slack.ephemerals(ana)[0], "the dry run", 30_000);
-  const card = await requestChange(testEnv, ana, "rollback shop/checkout");
+  testEnv.cluster.forgetRequests();
+  await testEnv.slack.as(ana).click({ channel: post.channel, ts: post.ts }, buttonOf(post.blocks, "Why?"));
+  const diagnosis = await testEnv.slack.waitUntil(() => testEnv.slack.ephemerals(ana)[0], "the diagnosis", 30_000);
+  await testEnv.slack.as(ana).click(diagnosis, buttonOf(diagnosis.blocks, "Roll back"));
+  const card = await testEnv.card(({ text }) => text.startsWith("Roll back checkout"));
+  assert.ok(testEnv.cluster.requests().length > 0);
+  assert.deepEqual(
+    testEnv.cluster.requests().flatMap(({ impersonated }) => impersonated ?? []),
+    [],
+    "not as the account",
+  );
   clock.jump(dayMs);
   await reported(testEnv, 2);
   await testEnv.stopBot();
@@ -72,11 +80,6 @@ test("a report comes at its time, read by impersonation where everybody else is 
       ["account:reports", "ok"],
       ["account:reports", "ok"],
     ],
-  );
-  const planned = records.filter(({ code }) => code === "request.dry-run");
-  assert.deepEqual(
-    planned.map(({ actor }) => actor?.userId),
-    [ana],
   );
   const created = records.filter(({ code }) => code === "request.created");
   assert.deepEqual(

@@ -1,4 +1,5 @@
 // Tests a rollback by the installed package on a real control plane, and that both audit logs agree.
+
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { mkdtempSync } from "node:fs";
@@ -9,10 +10,11 @@ import { promisify } from "node:util";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
-import { idOf, sendCommand } from "../support/chat.ts";
+import { approve, idOf, oneApproval, requestChange, sendCommand } from "../support/chat.ts";
 import { installedPackage } from "../support/installed.ts";
 import { startProgram } from "../support/program.ts";
 import { ana, ben, finn, startBotEnv } from "../support/test-env.ts";
+import { cardSaying } from "../support/undo-if-worse.ts";
 
 let cluster: TestCluster;
 before(async () => {
@@ -105,4 +107,29 @@ test("the installed package rolls back on a real cluster after two approvals, on
   );
   assert.deepEqual([...new Set(writes.map(({ auditID }) => auditID))], [auditId]);
   assert.deepEqual([...bot.errors, ...restarted.errors], []);
+});
+
+test("a bad image with --undo-if-worse is undone on a real cluster, long before its progress deadline", async (t) => {
+  const kubectl = (...words: readonly string[]) => output(cluster.kubectl("admin", "-n", "undone", ...words));
+  await createNamespace(cluster, "undone");
+  await kubectl("create", "deployment", "cart", "--image=registry.test/cart:v1", "--replicas=2");
+  await kubectl("rollout", "status", "deployment/cart", "--timeout=60s");
+  const place = await startBotEnv(t, {
+    directory: mkdtempSync(join(tmpdir(), "countersign-real-")),
+    kubeconfig: cluster.kubeconfig("countersign"),
+    context: cluster.name,
+    config: (text) => `${oneApproval(text)}afterChange: { window: 2m }\n`,
+  });
+  await place.startBot();
+  const card = await requestChange(
+    place,
+    ana,
+    "set image undone/cart cart=registry.test/cart:v2-broken --undo-if-worse",
+  );
+  await approve(place, ben, card);
+  await cardSaying(place, card, /pods restart.*Undone and verified/);
+  const path = "jsonpath={.spec.template.spec.containers[0].image}";
+  assert.equal(await kubectl("get", "deployment", "cart", "-o", path), "registry.test/cart:v1");
+  await place.stopBot();
+  assert.equal((await place.records()).filter(({ code }) => code === "write.done").length, 2);
 });

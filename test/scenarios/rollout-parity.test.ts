@@ -23,7 +23,7 @@ const table: Readonly<Record<string, readonly [command: string, says: string]>> 
   logs: ["logs NAME", "Log of NAME-"],
   search: ["search timeout NAME", "/NAME"],
   events: ["events NAME", "pod/NAME-"],
-  changes: ["changes NAME", "NAME:v1 → NAME:v2|-template:v1 → "],
+  changes: ["changes NAME", "NAME:v1 → v2|-template:v1 → "],
   history: ["history NAME", "2 \\(current\\)"],
   owner: ["owner NAME", "/NAME names no owner"],
   checks: ["checks health NAME", "NAME|namespace"],
@@ -32,6 +32,7 @@ const table: Readonly<Record<string, readonly [command: string, says: string]>> 
   metrics: ["metrics cpu NAME", "parity/NAME"],
   dashboards: ["dashboards NAME", "NAME"],
   "query clusters": ["query clusters NAME", "/NAME is not configured as the workers.*/ops query clusters"],
+  watch: ["watch NAME until healthy", "/NAME is healthy"],
   rollback: ["rollback NAME", "Roll back NAME .* from revision 2 to 1"],
   restart: ["restart NAME", "Restart NAME "],
   scale: ["scale NAME 0", "Scale NAME .* from 2 to 0.*scale-to-zero"],
@@ -52,6 +53,7 @@ const runbookOf = (verb: string, name: string) => `${verb.replace(" ", "-")}-${n
 const rules = [
   { name: "all", when: { actions: ["read", "own", "change"] }, allow: true },
   { name: "systems", when: { system: "*", verbs: "*" }, allow: true },
+  { name: "watch", when: { verbs: "watch" }, allow: true },
   { name: "drills", when: { verbs: "drill start" }, allow: true },
   { name: "approved", when: { verbs: "schedule" }, approvals: { count: 1, from: "payments-leads" } },
   { name: "kind", when: { kinds: "deployment.apps", if: 'reason == "by kind"' }, deny: "Stopped by its kind" },
@@ -189,7 +191,7 @@ test("the reads of a Deployment without pods lead to those of its Rollout", asyn
 });
 
 test("a misspelt name is corrected to a Rollout's, and one that two namespaces have is not guessed", async () => {
-  assert.match(await sendCommand(testEnv, ana, "logs canari"), /Did you mean .*parity\/rollout\/canary/s);
+  assert.match(await sendCommand(testEnv, ana, "restart canari"), /Did you mean .*parity\/rollout\/canary/s);
   objects.put({
     ...rollout("search", { template: releaseOf("search", "v1") }),
     metadata: { name: "search", namespace: "parity" },

@@ -124,12 +124,12 @@ for (const [text, says] of [
   ["run grow search", /key=value/],
   ["run grow app=search --cluster staging", /can't move a runbook/],
   ["run cronjob/nope", /no cronjob named “nope”[\s\S]*get cronjob/i],
-  ["stop r-4k7m2qx", /stop run r-4k7m2qx/],
+  ["stop r-4k7m2qx-2", /stop run r-4k7m2qx-2/],
   ["run grwo", /run grow/],
-  ["run nightly-load", /run cronjob\/nightly-load/],
+  ["run nightly-lo", /Did you mean.*run production:data\/cronjob\/nightly-load/],
   ["run grow app=etl", /Step “grow”: .*etl/],
   ["run grow app=data/postgres", /Step “grow”: .*countersign-runbooks/],
-  ["runbook create", /Unknown command/],
+  ["runbox create", /asks for no command/],
   ["runs r-0000000", /no run/],
 ] as const)
   test(`/ops ${text} is refused`, async () => assert.match(await sendCommand(testEnv, ana, text), says));

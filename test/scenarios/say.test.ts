@@ -45,7 +45,7 @@ test("a rollback is asked for, approved and carried out, with one's own configur
   assert.equal(code, 0, err);
   assert.match(out, /^> ana: status\n[^>]*checkout/);
   assert.match(out, /my-own/);
-  assert.match(out, /Type `\/bot approvals`/);
+  assert.match(out, /^ *\/bot approvals$/m);
   assert.match(out, /> finn: approve.*Done and verified.*@finn approved: “agreed”/s);
   assert.deepEqual(leftovers, []);
 });

@@ -53,7 +53,7 @@ test("a burst of lines is plotted for whoever asked", async () => {
   const plots = () =>
     testEnv.slack.directMessages(ana).flatMap(({ files }) => files.map((id) => testEnv.slack.file(id)));
   const file = await testEnv.slack.waitUntil(
-    () => plots().find((one) => one?.name === "lines.png"),
+    () => plots().find((one) => /^lines-a-minute-of-level-error-.*checkout.*\.png$/.test(one?.name ?? "")),
     "the plot",
     60_000,
   );

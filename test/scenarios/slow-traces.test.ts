@@ -32,7 +32,7 @@ const answers: readonly (readonly [string, RegExp])[] = [
   ["traces checkout --since 3m", /no failed trace in the last 3m/],
   ["traces checkout --operation “GET /”", /Jaeger has no traces of checkout , GET \/ in the last 1h/],
   ["traces search --instance edge", /https:\/\/jaeger\.example\.com\/ui\/trace\/0/],
-  ["traces chekout", /Jaeger knows no service “chekout”\. Type \/ops traces checkout ?\./],
+  ["traces chekout --since 1h", /Jaeger knows no service “chekout”\. Type \/ops traces checkout ?\./],
   ["traces zzz", /It knows for example: checkout, payments, postgres, search\. .*--since/],
   ["traces Checkout --since 3m", /no failed trace in the last 3m/],
   ["jaeger traces search --instance edge --since 30m", /https:\/\/jaeger\.example\.com\/ui\/trace\/0/],

@@ -1,4 +1,5 @@
 // Tests whose vote counts, how often, and what a stolen token allows.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Message, Obj } from "../../demo/slack/records.ts";
@@ -100,6 +101,10 @@ test("Guarantee (slack): A stolen bot token lets nobody run anything, and the at
       message.channel === slack.channel("#countersign-audit")?.id &&
       JSON.stringify(message.blocks).includes("post.altered"),
   );
+  // A button on an unknown message is refused after a second, in case the store has yet to learn of that message.
+  const refusedVotes = () =>
+    JSON.stringify(slack.messages("#countersign-audit").map(({ blocks }) => blocks)).match(/vote\.refused/g) ?? [];
+  await slack.waitUntil(() => refusedVotes()[2], "three refused votes in the audit channel", 30_000);
   assert.equal(writesOf(testEnv.cluster).length, 0);
   const said = await refusals(testEnv);
   assert.equal(said.filter((one) => one === `forged-vote by ${ben}`).length, 3);

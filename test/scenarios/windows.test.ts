@@ -28,7 +28,7 @@ test("Guarantee (delivery): An upgrade window freezes everything outside its sco
   await testEnv.startBot({ clock, pace: noRateLimit });
   assert.match(
     await sendCommand(testEnv, ana, "versions"),
-    /Different.*checkout.*not finished.*control plane\s+v1\..*nodes\s+v1\./s,
+    /differ for 1 of.*checkout.*not finished.*v1\.\S+\s+control plane.*v1\..*nodes/s,
   );
   assert.doesNotMatch(await sendCommand(testEnv, ana, "versions -n data"), /checkout|control plane|incomplete/);
   const from = `${new Date(clock.now() + 30 * minute).toISOString().slice(0, 19)}Z`;

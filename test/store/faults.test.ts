@@ -23,6 +23,8 @@ import {
   temporaryStore,
 } from "./samples.ts";
 
+/** Of 4 KiB each. The empty tables and their indexes take about 120. */
+const maxPages = 180;
 const big = sampleEvent({ details: { text: "x".repeat(20_000) } });
 
 test("a second process is refused with a sentence, and comes in once the first has gone", async (t) => {
@@ -80,7 +82,7 @@ test("Guarantee (audit): The audit log accepts at least 200 entries a second", a
 
 test("on a full disk nothing is acknowledged, what was stays, and room makes it well again", async (t) => {
   const directory = temporaryDirectory(t);
-  const full = await temporaryStore(t, { directory, maxPages: 120 });
+  const full = await temporaryStore(t, { directory, maxPages });
   let acknowledged = 0;
   let failed = 0;
   for (let index = 0; index < 40; index += 1) {
@@ -105,7 +107,7 @@ test("on a full disk nothing is acknowledged, what was stays, and room makes it 
 });
 
 test("in a transaction that asks, a full disk is the same", async (t) => {
-  const store = await temporaryStore(t, { maxPages: 120 });
+  const store = await temporaryStore(t, { maxPages });
   const plan = { ...sampleRequest().plan, title: "x".repeat(400_000) };
   await assert.rejects(
     store.transact((tx) => tx.requests.insert(sampleRequest({ plan }))),

@@ -1,18 +1,17 @@
 // Finds the commands that an answer suggests, and types them as a person would.
 import assert from "node:assert/strict";
-import { actionOf } from "../../src/integrations/slack/render/controls.ts";
+import { pressablesOf } from "../../demo/slack/block-ids.ts";
+import type { Obj } from "../../demo/slack/records.ts";
+import { pressOf } from "../../src/integrations/slack/render/controls.ts";
 import { approve, cardOf, requestIn, sendCommand, waitForCardText } from "./chat.ts";
 import { ana, type BotEnv, ben } from "./test-env.ts";
 
 const commandsIn = (answer: string): readonly string[] =>
   [...answer.matchAll(/\/ops ([^`\n]+)/g)].map(([, command = ""]) => command.trim());
 
-function buttonsIn(value: unknown): readonly string[] {
-  if (typeof value !== "object" || value === null) return [];
-  const { action_id: action, value: command } = value as Record<string, unknown>;
-  return actionOf(String(action)) === "run-command" && command !== undefined
-    ? [String(command)]
-    : Object.values(value).flatMap(buttonsIn);
+function buttonsIn(blocks: readonly Obj[] = []): readonly string[] {
+  const presses = pressablesOf(blocks).map(({ actionId, value }) => pressOf(actionId, value));
+  return presses.flatMap((press) => (press?.action === "run-command" ? [press.value] : []));
 }
 
 /** The commands in the text and behind the buttons of the answer. */

@@ -38,6 +38,8 @@ export interface CrashPoint {
   readonly word: string;
   /** Only a transaction that is about this step of a run, by its title. */
   readonly step?: string;
+  /** Only a transaction that stores the request of an automatic undo. */
+  readonly isOfUndo?: true;
   readonly times: number;
 }
 
@@ -91,6 +93,7 @@ pg.Client.prototype.query = watched as typeof query;
 function isArmedPoint(text: string): boolean {
   if (armed === null || !text.includes(armed.word)) return false;
   if (armed.step !== undefined && !text.replaceAll("\\", "").includes(`"step":"${armed.step}"`)) return false;
+  if (armed.isOfUndo === true && !text.replaceAll("\\", "").includes('"undoes":{')) return false;
   armed.left -= 1;
   return armed.left === 0;
 }

@@ -1,35 +1,49 @@
 // Scenario helpers that type a command, read the bot's reply, and approve the resulting request.
 
+import { taskLine } from "../../demo/say/text.ts";
+import { isObj } from "../../demo/slack/read.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { longPause } from "./pause.ts";
 import { type BotEnv, ben } from "./test-env.ts";
 
-/** The text of a message, blocks included, escapes undone enough to be read. */
+/** The text of a message, blocks included, also what is folded away; escapes undone enough to be read. */
 export function messageText(message: Pick<Message, "text" | "blocks">): string {
   return [message.text, ...textsIn(message.blocks)].join("\n");
+}
+
+/** What a reader sees without unfolding anything: of a collapsed container, only its title. */
+export function openText({ blocks }: Pick<Message, "blocks">): string {
+  return textsIn(blocks.map((block) => (block.default_collapsed === true ? block.title : block))).join("\n");
+}
+
+/** What is inside the collapsed containers. */
+export function foldedText({ blocks }: Pick<Message, "blocks">): string {
+  return textsIn(blocks.map((block) => (block.default_collapsed === true ? block.child_blocks : []))).join("\n");
 }
 
 function textsIn(value: unknown): readonly string[] {
   if (typeof value === "string") return [value];
   if (Array.isArray(value)) return value.flatMap(textsIn);
-  if (typeof value !== "object" || value === null) return [];
+  if (!isObj(value)) return [];
+  if ("task_id" in value) return [taskLine(value, textsIn(value.details).join(""))];
   return Object.entries(value).flatMap(([key, inner]) =>
     ["type", "action_id", "block_id", "style", "value"].includes(key) ? [] : textsIn(inner),
   );
 }
 
 /** Types `/ops text` and gives what only this person is answered. */
-export async function sendCommand(testEnv: BotEnv, user: string, text: string): Promise<string> {
+export async function sendCommand(testEnv: Pick<BotEnv, "slack">, user: string, text: string): Promise<string> {
   const { slack } = testEnv;
   const before = slack.ephemerals(user).length;
-  await slack.as(user).command("#general", "/ops", text);
-  const answer = await slack.waitUntil(() => slack.ephemerals(user)[before], `an answer to ${text}`, 60_000);
+  const sent = await slack.as(user).command("#general", "/ops", text);
+  const what = `an answer to ${text}${sent.ok ? "" : `, which was not acknowledged (${sent.problem})`}`;
+  const answer = await slack.waitUntil(() => slack.ephemerals(user)[before], what, 60_000);
   return messageText(answer);
 }
 
 /** As a person does who is told that something is still under way: typed again until it is over. */
 export async function sendCommandUntilSettled(
-  testEnv: BotEnv,
+  testEnv: Pick<BotEnv, "slack">,
   user: string,
   text: string,
   stillUnderWay: RegExp,

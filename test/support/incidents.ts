@@ -1,5 +1,7 @@
 // Starts a test environment for incidents, with on-call schedules, the alert webhook and message helpers.
+
 import { stringify } from "yaml";
+import { pressablesOf } from "../../demo/slack/block-ids.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { messageText, sendCommand } from "./chat.ts";
 import { JumpClock } from "./jump-clock.ts";
@@ -97,14 +99,14 @@ export async function declareIncident(testEnv: BotEnv, words: string, user = ana
   return { id, room, summary };
 }
 
-/** Presses the button whose label begins so, once the message has it. */
+/** Presses the button or menu entry whose label begins so, once the message has it. */
 export async function pressLabel({ slack }: BotEnv, user: string, message: Message, label: string): Promise<void> {
   const button = () =>
-    (slack.messages(message.channel).find(({ ts }) => ts === message.ts) ?? message).blocks
-      .flatMap(({ elements = [] }) => elements)
-      .find(({ type, text }) => type === "button" && text.text.startsWith(label));
-  const { action_id } = await slack.waitUntil(button, `the button ${label}`, timeoutMs);
-  await slack.as(user).click({ channel: message.channel, ts: message.ts }, action_id);
+    pressablesOf((slack.messages(message.channel).find(({ ts }) => ts === message.ts) ?? message).blocks).find((one) =>
+      one.label.startsWith(label),
+    );
+  const { id } = await slack.waitUntil(button, `the button ${label}`, timeoutMs);
+  await slack.as(user).click({ channel: message.channel, ts: message.ts }, id);
 }
 
 /** The next thing that says so and that only this person sees. */

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
+import { withLock } from "../cluster/lock.ts";
 
 const run = promisify(execFile);
 const repository = join(import.meta.dirname, "../..");
@@ -36,7 +37,11 @@ async function install(): Promise<string> {
   process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
   const env = plainEnv(process.env);
   const packing = [join(repository, "deploy", "package.ts"), "--pack-destination", folder];
-  const { stdout } = await run(process.execPath, packing, { env });
+  let stdout = "";
+  // Each packing builds into the same dist/.
+  await withLock(join(tmpdir(), "countersign-packing"), console.log, async () => {
+    ({ stdout } = await run(process.execPath, packing, { env }));
+  });
   const flags = ["--no-audit", "--no-fund", "--no-update-notifier", "--loglevel=notice", "--prefix", folder];
   const printed = await run("npm", ["install", ...flags, `./${stdout.trim()}`], { cwd: folder, env });
   writeFileSync(join(folder, logName), printed.stdout + printed.stderr);

@@ -10,6 +10,7 @@ const faults = (message: string, hint: string) => refusalProblems({ kind: "refus
 test("a refusal that names what to type passes", () => {
   assert.deepEqual(faults("Nothing is named “x”.", "Type `/ops restart shop/checkout because REASON`"), []);
   assert.deepEqual(faults("scale needs N.", "Example: `/ops scale checkout N`"), []);
+  assert.deepEqual(faults("Nothing is named “x”.", "Type `/ops scale checkout`"), [], "its form asks for the rest");
   assert.deepEqual(faults(`Roles are ${Array.from({ length: 40 }, (_, at) => `r${at}`).join(", ")}.`, ""), []);
 });
 
@@ -19,8 +20,6 @@ const wrong: readonly (readonly [string, string, RegExp])[] = [
   ["Nothing waits.", "Type approvals to see more.", /backticks/],
   ["It is over.", "Ask anew.", /anew/],
   ["Nothing is named “x”.", "Type `/ops restrt checkout`", /is refused \(Unknown command/],
-  ["Nothing is named “x”.", "Type `/ops scale checkout`", /is refused \(replicas/],
-  ["Nothing is named “x”.", "Type `/ops restart`", /target is missing/],
   ["Nothing is named “x”.", "Type `/ops restart a/b/c/d`", /too many parts/],
   ["Nothing is named “x”.", "Type `/ops scale checkout many`", /whole number/],
   [`It is${" so very".repeat(13)} long.`, "", /more than 25 words/],

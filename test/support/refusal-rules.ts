@@ -70,8 +70,9 @@ function refusalReason(command: string): string | null {
 
 function wrongWord(param: Param<unknown>, typed: string | undefined): string | null {
   if (param.place === "document" || param.place === "field" || /\b[A-Z]{2,}\b|^N$/u.test(typed ?? "")) return null;
+  // The verb's form asks for what is missing.
+  if (typed === undefined) return null;
   if (param.place !== "target") return refusalOf(param.read(typed));
-  if (typed === undefined) return param.optional ? null : "the target is missing";
   return refusalOf(readTarget(typed, isBuiltInKind));
 }
 

@@ -77,6 +77,7 @@ export function fakeSurface(answers: Partial<Surface> = {}): FakeSurface {
   return {
     asked,
     ...(answers.incidentChannels === undefined ? {} : { incidentChannels: answers.incidentChannels }),
+    ...(answers.forms === undefined ? {} : { forms: answers.forms }),
     ready: (input) => answers.ready?.(input) ?? null,
     command: async (input) => {
       asked.commands.push(input);
@@ -102,6 +103,7 @@ export function fakeSurface(answers: Partial<Surface> = {}): FakeSurface {
         ? message("home", [{ kind: "heading", text: "Waiting for you" }])
         : answers.home(account);
     },
+    answerPosted: async () => undefined,
     postAltered: async (channelId, ts, how, by) => void asked.altered.push({ channelId, ts, how, by }),
   };
 }

@@ -9,6 +9,7 @@ import { type SampleCluster, type SampleClusterOptions, startSampleCluster } fro
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";
 import { DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens } from "../../demo/cluster/seed/demo.ts";
 import { demoConfig } from "../../demo/config.ts";
+import { pressablesOf } from "../../demo/slack/block-ids.ts";
 import type { LocalSlack, LocalSlackOptions } from "../../demo/slack/local-slack.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
@@ -21,6 +22,7 @@ import type { Store } from "../../src/core/ports/store.ts";
 import type { AuditRecord } from "../../src/core/records/audit.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { stillWaiting } from "../../src/integrations/slack/receive/still-waiting.ts";
+import { pressOf } from "../../src/integrations/slack/render/controls.ts";
 import { openStore } from "../../src/store/open.ts";
 import { settledDemo } from "./settled-demo.ts";
 
@@ -74,7 +76,7 @@ export interface Teardown {
 }
 
 export interface TestEnvOptions {
-  readonly podReadyMs?: number;
+  readonly podReadyMs?: SampleClusterOptions["podReadyMs"];
   readonly program?: SampleClusterOptions["program"];
   readonly imageTrouble?: SampleClusterOptions["imageTrouble"];
   readonly config?: (text: string) => string;
@@ -182,9 +184,11 @@ export async function startBotEnv(t: Teardown, options: BotEnvOptions): Promise<
   };
 }
 
-/** The action id of the button that stands for this route in a message. */
+/** What `click` takes for the button or menu entry that stands for this route in a message. */
 export function actionIdOf(message: Message, route: string): string {
-  const found = new RegExp(`"action_id":"(cs:${route}:[0-9:]+)"`).exec(JSON.stringify(message.blocks))?.[1];
+  const found = pressablesOf(message.blocks).find(
+    ({ actionId, value }) => pressOf(actionId, value)?.action === route,
+  )?.id;
   if (found === undefined) throw new Error(`the message has no button ${route}: ${message.text}`);
   return found;
 }
@@ -201,7 +205,7 @@ function isCard(slack: LocalSlack, message: Message): boolean {
   return message.channel === slack.channel("#platform-approvals")?.id && message.threadTs === undefined;
 }
 
-async function withStore<T>(directory: string, work: (store: Store) => Promise<T>): Promise<T> {
+export async function withStore<T>(directory: string, work: (store: Store) => Promise<T>): Promise<T> {
   const log = collecting([]);
   const store = await openStore({
     directory: join(directory, "data"),

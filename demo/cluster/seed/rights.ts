@@ -1,11 +1,13 @@
 // Seeds RBAC for the demo with sign-in: users can read, approvals add a verb's rights, and the bot impersonates.
 
+import { watchReads } from "../../../src/cli/rbac-verbs.ts";
 import { verbs } from "../../../src/commands/index.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import { roleOf } from "../../../src/core/kube/role.ts";
 import type { AccessConfig } from "../../../src/core/records/access.ts";
 import { catalogueManifests, grantedRoles } from "../../../src/features/access/model/manifests.ts";
 import { rbacObjects } from "../../../src/kubernetes/rbac.ts";
+import { watchAccountObjects, watchesUser, watchTriggerObjects } from "../../../src/kubernetes/rbac-watches.ts";
 import { demoPeople } from "../../idp/people.ts";
 import { DEMO_ACCOUNT } from "../../runbooks.ts";
 import { clusterGroup, GUEST } from "../../sign-in/section.ts";
@@ -95,13 +97,18 @@ function printed(bot: string, access: AccessConfig): readonly JsonObject[] {
     standing: false,
     watchesSecrets: true,
     groups: ["engineers", "platform", "payments-leads", "security"].map(clusterGroup),
-    users: [...demoPeople.map(({ userName }) => `acme:${userName}`), GUEST, DEMO_ACCOUNT],
+    users: [...demoPeople.map(({ userName }) => `acme:${userName}`), GUEST, DEMO_ACCOUNT, watchesUser],
     hasUid: false,
     extraKeys: [],
     granted: grantedRoles(access),
     constrained: true,
   });
-  return [...catalogueManifests(access), ...objects];
+  return [
+    ...catalogueManifests(access),
+    ...objects,
+    ...watchAccountObjects(watchReads(), null),
+    ...watchTriggerObjects({ kind: "User", name: bot }, true),
+  ];
 }
 
 /** As `deploy/reaper.yaml` has it. */

@@ -7,7 +7,7 @@ import { click } from "./click.ts";
 import { command } from "./command.ts";
 import type { ActOutcome } from "./outcome.ts";
 import { edit, react, say } from "./say.ts";
-import { openHome, shortcut } from "./shortcut.ts";
+import { openHome, shortcut, suggest } from "./shortcut.ts";
 import { closeView, submitView } from "./view.ts";
 
 /** Resolves when Slack would answer: for what the app must acknowledge, after at most three seconds. */
@@ -27,6 +27,8 @@ export async function perform(inside: SlackContext, act: PageAct): Promise<ActOu
       return closeView(inside, act);
     case "shortcut":
       return shortcut(inside, act);
+    case "suggest":
+      return suggest(inside, act);
     case "open-home":
       return openHome(inside, act);
     case "join":

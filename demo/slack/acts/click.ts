@@ -10,7 +10,7 @@ import {
   commonPayloadFields,
   done,
   errorName,
-  lookUpMessage,
+  lookUpReadable,
   lookUpUser,
   problem,
   responseUrl,
@@ -55,7 +55,7 @@ export function placeOf(inside: SlackContext, user: User, from: ActionSource): P
 }
 
 function messagePlace(inside: SlackContext, user: User, channelId: string, ts: string): Place {
-  const seen = lookUpMessage(inside, channelId, ts, user);
+  const seen = lookUpReadable(inside, channelId, ts, user);
   if (seen.kind === "no") return seen;
   const message = seen.value;
   const channel = inside.state.channels.get(channelId);

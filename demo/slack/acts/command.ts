@@ -1,9 +1,11 @@
 // A person types a slash command; the app's acknowledgement may carry the answer. Source: docs.slack.dev/interactivity/implementing-slash-commands.
+
 import { composed } from "../compose.ts";
 import { readContent } from "../content.ts";
 import type { SlackContext } from "../context.ts";
 import { post } from "../messages.ts";
 import type { Obj } from "../records.ts";
+import { refusedBlocksIn } from "../refused-blocks.ts";
 import { APP_ID, BOT_ID, BOT_USER, TEAM } from "../seed.ts";
 import {
   type ActOutcome,
@@ -65,7 +67,9 @@ export async function command(inside: SlackContext, act: CommandAct): Promise<Ac
 }
 
 function showAnswer(inside: SlackContext, act: CommandAct, body: Obj): ActOutcome {
-  const content = readContent(body);
+  const messages = refusedBlocksIn(inside, body);
+  const content =
+    messages.length > 0 ? ({ kind: "bad", error: "invalid_blocks", messages } as const) : readContent(body);
   if (content.kind === "bad") {
     inside.log.breach(content.error, `answer to ${act.text}: ${content.messages.join("; ")}`);
     return problem(`${act.text.split(" ", 1)[0]} failed with the error "${content.error}"`);

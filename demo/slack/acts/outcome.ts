@@ -71,6 +71,16 @@ export function lookUpChannel(inside: SlackContext, id: string, user: User): Loo
   return { kind: "seen", value: channel };
 }
 
+/** A message that this person sees without joining too: a full member reads every public channel, and can press its buttons. */
+export function lookUpReadable(inside: SlackContext, channelId: string, ts: string, user: User): Lookup<Message> {
+  const message = inside.state.message(channelId, ts);
+  const isGuest = user.isRestricted || user.isUltraRestricted;
+  const isOpen = inside.state.channels.get(channelId)?.kind === "public" && !isGuest && user.teamId === TEAM.id;
+  return isOpen && message !== undefined && message.ephemeralTo === undefined
+    ? { kind: "seen", value: message }
+    : lookUpMessage(inside, channelId, ts, user);
+}
+
 /** A message this person sees: of a conversation they are in, or shown to them alone. */
 export function lookUpMessage(inside: SlackContext, channelId: string, ts: string, user: User): Lookup<Message> {
   const message = inside.state.message(channelId, ts);

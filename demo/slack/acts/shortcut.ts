@@ -1,5 +1,6 @@
 // A person uses a shortcut, opens the app's Home, or searches in an external select.
 
+import { checkSuggested } from "../check/options.ts";
 import type { SlackContext } from "../context.ts";
 import { homeOpened } from "../events.ts";
 import type { ActionSource } from "../page-protocol.ts";
@@ -85,6 +86,8 @@ export async function suggest(
   if (place.kind === "no") return place.outcome;
   const found = findElement(place.blocks, act.blockId, act.actionId);
   if (found === undefined) return problem(`There is nothing with action_id ${act.actionId} here.`);
+  const { requestUrl, loadsOptions } = inside.app();
+  if (requestUrl !== undefined && !loadsOptions) return { ok: true, options: [] };
   const { response_url: _, ...where } = place.fields(place.given);
   const payload = {
     type: "block_suggestion",
@@ -98,7 +101,7 @@ export async function suggest(
   if (answer.kind !== "acked") return problem(`No results: ${errorName(answer)}`);
   const groups = objsOf(answer.body.option_groups).flatMap((group) => objsOf(group.options));
   const options = [...objsOf(answer.body.options), ...groups];
-  if (options.length > 100)
-    inside.log.breach("bad_ack", `block_suggestion was answered with ${options.length} options`);
+  const wrong = checkSuggested(options);
+  if (wrong.length > 0) inside.log.breach("bad_ack", `block_suggestion: ${wrong.join("; ")}`);
   return { ok: true, options };
 }

@@ -1,10 +1,11 @@
 // Validates blocks by Slack's rules, without using any of the app's code.
 // Limits: docs.slack.dev/reference/block-kit, @slack/types.
 
-import { isObj, listOf } from "../read.ts";
+import { isObj, listOf, objsOf } from "../read.ts";
 import type { Obj } from "../records.ts";
 import { checkElement, checkImage } from "./elements.ts";
 import { checkBlockFields } from "./fields.ts";
+import { checkContainer, checkDataTable, checkPlan, childTypes } from "./newer-blocks.ts";
 import { addError, checkList, checkString, checkText, type Report } from "./report.ts";
 import { checkRichText } from "./rich-text.ts";
 
@@ -16,10 +17,11 @@ const MAX_BLOCKS: Readonly<Record<Surface, number>> = { message: 50, modal: 100,
 export const MAX_MESSAGE_BLOCKS_CHARS = 13_200;
 
 const everywhere = ["section", "divider", "image", "actions", "context", "input", "header", "rich_text", "video"];
+/** Source: the column "Surfaces" of docs.slack.dev/reference/block-kit/blocks */
 const kinds: Readonly<Record<Surface, readonly string[]>> = {
-  message: [...everywhere, "markdown", "table", "context_actions", "file"],
+  message: [...everywhere, "markdown", "table", "context_actions", "file", "container", "data_table", "plan"],
   modal: everywhere,
-  home: everywhere,
+  home: [...everywhere, "table", "container", "data_table"],
 };
 
 /** What Slack would say about these blocks; empty when it would take them. `at` is the pointer of the list. */
@@ -28,7 +30,7 @@ export function checkBlocks(blocks: unknown, surface: Surface, at: string): read
   const list = checkList(report, at, blocks, { min: 0, max: MAX_BLOCKS[surface] });
   const blockIds = new Set<unknown>();
   listOf(blocks).forEach((block, index) => {
-    if (isObj(block)) checkBlock(report, `${at}/${index}`, block, surface);
+    if (isObj(block)) checkBlock(report, `${at}/${index}`, block, kinds[surface]);
   });
   for (const { block_id } of list) {
     if (block_id === undefined) continue;
@@ -38,15 +40,22 @@ export function checkBlocks(blocks: unknown, surface: Surface, at: string): read
   return report.errors;
 }
 
-function checkBlock(report: Report, at: string, block: Obj, surface: Surface): void {
+function checkBlock(report: Report, at: string, block: Obj, allowed: readonly string[]): void {
   const type = block.type;
-  if (typeof type !== "string" || !kinds[surface].includes(type)) {
+  if (typeof type !== "string" || !allowed.includes(type)) {
     addError(report, `${at}/type`, `unsupported type: ${String(type)}`);
     return;
   }
   checkBlockFields(report, at, block);
   checkString(report, `${at}/block_id`, block.block_id, 255);
   checkByType[type]?.(report, at, block);
+  for (const [index, child] of objsOf(block.child_blocks).entries())
+    checkBlock(
+      report,
+      `${at}/child_blocks/${index}`,
+      child,
+      childTypes.filter((one) => allowed.includes(one)),
+    );
 }
 
 type BlockRule = (report: Report, at: string, block: Obj) => void;
@@ -123,6 +132,9 @@ const checkByType: Readonly<Record<string, BlockRule>> = {
     });
     checkList(report, `${at}/column_settings`, block.column_settings, { min: 0, max: 20 });
   },
+  container: checkContainer,
+  data_table: checkDataTable,
+  plan: checkPlan,
   rich_text: checkRichText,
   video: (report, at, block) => {
     checkText(report, `${at}/title`, block.title, { max: 200, kind: "plain_text", required: true });

@@ -2,7 +2,7 @@
 // Limits: @slack/types block-elements, docs.slack.dev/reference/block-kit.
 import type { Obj } from "../records.ts";
 import { checkElementFields } from "./fields.ts";
-import { checkConfirm, checkOptions, checkOptionsOrGroups } from "./options.ts";
+import { checkConfirm, checkInitialOption, checkOptions, checkOptionsOrGroups } from "./options.ts";
 import { addError, checkList, checkString, checkText, type Report } from "./report.ts";
 
 export type Place = "accessory" | "actions" | "input" | "context_actions";
@@ -40,6 +40,7 @@ export function checkElement(report: Report, at: string, element: Obj, place: Pl
   checkString(report, `${at}/action_id`, element.action_id, 255);
   checkText(report, `${at}/placeholder`, element.placeholder, { max: 150, kind: "plain_text", required: false });
   checkConfirm(report, `${at}/confirm`, element.confirm);
+  if (single.includes(type)) checkInitialOption(report, at, element);
   checkOwnFields(report, at, element, type);
 }
 

@@ -10,17 +10,23 @@ const typed = words("action_id dispatch_action_config focus_on_load placeholder 
 
 const blocks: Readonly<Record<string, readonly string[]>> = {
   actions: ["elements"],
+  container: words(
+    "title rich_text_title subtitle child_blocks width icon is_collapsible default_collapsed has_header_divider",
+  ),
   context: ["elements"],
   context_actions: ["elements"],
+  data_table: words("rows caption page_size row_header_column_index"),
   divider: [],
   file: words("source external_id"),
   header: ["text"],
   image: words("image_url slack_file alt_text title"),
   input: words("label hint optional element dispatch_action"),
   markdown: ["text"],
+  plan: words("title tasks"),
   rich_text: ["elements"],
   section: words("text fields accessory expand"),
   table: words("rows column_settings"),
+  task_card: words("task_id title details output sources status"),
   video: words(
     "video_url thumbnail_url alt_text title title_url author_name provider_name provider_icon_url description",
   ),

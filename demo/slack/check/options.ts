@@ -1,6 +1,6 @@
 // Slack's rules for the options of menus, and for confirmation dialogs. Limits: @slack/types composition-objects.
 
-import { isObj } from "../read.ts";
+import { isObj, objsOf } from "../read.ts";
 import type { Obj } from "../records.ts";
 import { addError, checkList, checkString, checkText, type ListRule, type Report, type TextKind } from "./report.ts";
 
@@ -26,6 +26,23 @@ export function checkOptions(report: Report, at: string, value: unknown, rule: O
   });
   const values = options.map((option) => option.value).filter((each) => each !== undefined);
   if (new Set(values).size !== values.length) addError(report, at, "options must have unique values");
+}
+
+/** What is wrong with an app's answer to `block_suggestion`. */
+export function checkSuggested(options: readonly Obj[]): readonly string[] {
+  const report: Report = { errors: [] };
+  checkOptions(report, "/options", options, { list: { min: 0, max: 100 }, text: "plain_text" });
+  return report.errors;
+}
+
+/** An initial option is a whole option, and of a static select one of its own. */
+export function checkInitialOption(report: Report, at: string, element: Obj): void {
+  const { initial_option: initial, type } = element;
+  if (!isObj(initial)) return;
+  checkOption(report, `${at}/initial_option`, initial, "plain_text");
+  const options = [element, ...objsOf(element.option_groups)].flatMap((holder) => objsOf(holder.options));
+  if (type === "static_select" && !options.some(({ value }) => value === initial.value))
+    addError(report, `${at}/initial_option`, "must be one of the provided options");
 }
 
 /** Either `options` or `option_groups`, as a static select wants. */

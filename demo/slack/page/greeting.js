@@ -57,6 +57,9 @@ export function createGreeting(app, onChange) {
         el("span", { class: "step-why" }, step.why),
       );
     };
+    const cards = (/** @type {boolean} */ isLater) =>
+      greeting.flatMap((step, index) => ((step.isLater ?? false) === isLater ? [card(step, index)] : []));
+    const later = cards(true);
     return el(
       "section",
       { class: "greeting", "aria-label": "First steps", "data-testid": "greeting" },
@@ -85,7 +88,8 @@ export function createGreeting(app, onChange) {
           icon("close"),
         ),
       ),
-      el("div", { class: "steps" }, greeting.map(card)),
+      el("div", { class: "steps" }, cards(false)),
+      ...(later.length === 0 ? [] : [el("h3", {}, "More to try"), el("div", { class: "steps" }, later)]),
     );
   }
 

@@ -5,6 +5,7 @@ import { drawChannelHeader } from "./channel-header.js";
 import { el, fill } from "./dom.js";
 import { drawHome } from "./home.js";
 import { createMessageList } from "./message-list.js";
+import { drawPrompts } from "./prompts.js";
 import { mrkdwn } from "./text/mrkdwn.js";
 
 /** @param {import("./app.js").App} app @param {{ openDrawer(): void, greeting(): Node | null }} parts */
@@ -29,7 +30,14 @@ export function createMainView(app, parts) {
       header: () => beginning(app, place.id),
       messages: () => app.store.timeline(place.id),
     });
-    fill(main, header, parts.greeting(), list.element, drawFoot(app, { channel: place.id }));
+    fill(
+      main,
+      header,
+      parts.greeting(),
+      list.element,
+      drawPrompts(app, place.id),
+      drawFoot(app, { channel: place.id }),
+    );
     list.draw();
     app.store.markRead(place.id);
   }

@@ -1,4 +1,5 @@
 // Starts the page: who one is, the parts and where they stand, and which change redraws which part.
+import { afterPress } from "./after-press.js";
 import { fetchState, openEvents } from "./api.js";
 import { createApp } from "./app.js";
 import { createColumns, MAX_COLUMNS } from "./columns.js";
@@ -12,6 +13,7 @@ import { recalled, remember } from "./session.js";
 import { createSidebar } from "./sidebar.js";
 import { createStore } from "./store.js";
 import { createStream } from "./stream.js";
+import { useTimeZone } from "./text/clock.js";
 import { createThread } from "./thread.js";
 import { toast } from "./toast.js";
 
@@ -110,6 +112,7 @@ function drawRedBar() {
 }
 
 function drawAll() {
+  useTimeZone(store.state.me.timeZone);
   document.title = `${store.state.me.realName}: ${store.state.team.name}`;
   document.body.classList.toggle("embedded", embedded);
   closeDrawer();
@@ -135,7 +138,10 @@ function drawThread() {
   /** @type {HTMLElement | null} */ (document.querySelector('[data-testid="thread-compose"]'))?.focus();
 }
 
-store.listen((change) => {
+store.listen(afterPress(redraw));
+
+/** @param {import("./store.d.ts").Change} change */
+function redraw(change) {
   switch (change.kind) {
     case "state":
       return drawAll();
@@ -161,7 +167,7 @@ store.listen((change) => {
     case "read":
       return sidebar.draw();
   }
-});
+}
 
 document.addEventListener("keydown", (event) => {
   if (event.key !== "Escape" || event.defaultPrevented || document.querySelector("dialog[open]") !== null) return;

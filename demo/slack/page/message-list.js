@@ -1,6 +1,7 @@
 // A list of messages that changes in place: one message is redrawn without losing scroll position or focus.
 import { el, fill } from "./dom.js";
 import { drawMessage, editing } from "./message.js";
+import { clock } from "./text/clock.js";
 import { dayLabel } from "./text/dates.js";
 import { isCompact } from "./timeline.js";
 
@@ -79,7 +80,7 @@ export function createMessageList(app, content) {
 
   /** @param {Message | undefined} previous @param {Message} message @returns {HTMLElement[]} */
   function row(previous, message) {
-    const now = { nowMs: Date.now() };
+    const now = clock();
     const day = dayLabel(message.ts, now);
     const newDay = previous === undefined || dayLabel(previous.ts, now) !== day;
     const compact = !newDay && isCompact(previous, message);

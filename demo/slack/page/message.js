@@ -7,6 +7,7 @@ import { drawFile } from "./files.js";
 import { icon } from "./icons.js";
 import { drawEditor } from "./message-editor.js";
 import { drawReactions } from "./reactions.js";
+import { clock } from "./text/clock.js";
 import { clockTime, dayLabel, fullTime } from "./text/dates.js";
 import { mrkdwn } from "./text/mrkdwn.js";
 import { drawToolbar } from "./toolbar.js";
@@ -20,7 +21,7 @@ export const editing = { key: "" };
 /** @param {Message} message @param {Placement} placement @param {import("./app.js").App} app */
 export function drawMessage(message, placement, app) {
   const user = app.user(message.user);
-  const now = { nowMs: Date.now() };
+  const now = clock();
   const time = el("time", { class: "time", title: fullTime(message.ts, now) }, clockTime(message.ts, now));
   const name = user?.realName || user?.name || message.user;
   const head = placement.compact
@@ -93,7 +94,7 @@ function repliesLink(message, app) {
     .slice(0, 4)
     .map((id) => avatar(app.user(id), "small"));
   const last = replies.at(-1);
-  const now = { nowMs: Date.now() };
+  const now = clock();
   const when =
     last === undefined ? "" : `Last reply ${dayLabel(last.ts, now).toLowerCase()} at ${clockTime(last.ts, now)}`;
   return el(

@@ -147,9 +147,18 @@ function getPermalink(inside: SlackContext, args: Obj): Obj {
   return ok({ channel: message.channel, permalink: `${inside.url()}/${path}${inThread}` });
 }
 
+/** The status is only recorded among the calls. Slack does not document its code for an app without the agent view. */
+function setStatus(inside: SlackContext, args: Obj): Obj {
+  if (inside.app().suggestedPrompts.length === 0) return no("feature_disabled");
+  if (typeof args.status !== "string") return no("invalid_arguments");
+  const thread = inside.state.message(textOf(args.channel_id), textOf(args.thread_ts));
+  return thread === undefined ? no("invalid_thread_ts") : ok();
+}
+
 const write = { token: "bot", scopes: ["chat:write"] } as const;
 
 export const chat: Methods = {
+  "assistant.threads.setStatus": { ...write, tier: "special", run: setStatus },
   "chat.postMessage": { ...write, tier: "posting", run: postMessage },
   "chat.postEphemeral": { ...write, tier: 4, run: postEphemeral },
   "chat.update": { ...write, tier: 3, run: update },

@@ -6,6 +6,7 @@ import { applyFaultAfter, applyFaultBefore } from "../fault-effects.ts";
 import { readBody, sendJson } from "../http.ts";
 import { isObj, parseJson, textOf } from "../read.ts";
 import type { Obj } from "../records.ts";
+import { refusedBlocksIn } from "../refused-blocks.ts";
 import { blocks } from "./blocks.ts";
 import { canvases } from "./canvases.ts";
 import { channels } from "./channels.ts";
@@ -13,7 +14,7 @@ import { chat } from "./chat.ts";
 import { conversations } from "./conversations.ts";
 import { files } from "./files.ts";
 import { marks } from "./marks.ts";
-import { type Method, type Methods, no } from "./method.ts";
+import { errorWithMessages, type Method, type Methods, no } from "./method.ts";
 import { openid } from "./openid.ts";
 import { team } from "./team.ts";
 import { users } from "./users.ts";
@@ -63,7 +64,10 @@ export async function serveMethod(
   inside.log.call({ method, token, args, status: reply.status, reply: reply.body });
   // Asking for a canvas is the only way to learn whether the workspace has any.
   const isQuestion = method === "canvases.getContent" && reply.body.error === "canvas_not_found";
-  if (reply.body.ok === false && !isQuestion) inside.log.breach(textOf(reply.body.error), describe(call, reply));
+  // Nor can an app know which blocks a workspace lacks, or whether it has the agent view.
+  const isTrial = refusedBlocksIn(inside, args).length > 0 || reply.body.error === "feature_disabled";
+  if (reply.body.ok === false && !isQuestion && !isTrial)
+    inside.log.breach(textOf(reply.body.error), describe(call, reply));
   if (applyFaultAfter(fault, exchange, JSON.stringify(reply.body))) return;
   sendJson(response, reply.status, reply.body, reply.headers);
 }
@@ -84,6 +88,9 @@ function answer(inside: SlackContext, call: Call): Reply {
   if (method === undefined) return say(no("unknown_method", { req_method: call.name }));
   const refusal = refuse(inside, method, call);
   if (refusal !== undefined) return say(refusal);
+  const unsupported = call.name === "blocks.validate" ? [] : refusedBlocksIn(inside, call.args);
+  if (unsupported.length > 0)
+    return say(errorWithMessages(call.args.view === undefined ? "invalid_blocks" : "invalid_arguments", unsupported));
   const seconds = inside.rates.take(call.name, method.tier, textOf(call.args.channel) || undefined);
   return seconds === undefined ? say(method.run(inside, call.args)) : limited(seconds);
 }

@@ -29,6 +29,8 @@ export function measuredSurface(surface: Surface, metrics: Metrics, stopwatch: S
     press: (...of) => temporary("button", surface.press(...of), refused),
     home: (account) => temporary("home", surface.home(account), isRefusal),
     ...(surface.incidentChannels === undefined ? {} : { incidentChannels: surface.incidentChannels }),
+    answerPosted: (...of) => surface.answerPosted(...of),
+    ...(surface.forms === undefined ? {} : { forms: surface.forms }),
     postAltered: (...of) => surface.postAltered(...of),
   };
 }

@@ -35,8 +35,13 @@ export function nextStageJob(request: Request, now: number): Effect {
 }
 
 export function escalationJob(request: Request, which: string, dueAt: number): Effect {
-  return { kind: "schedule", job: "remind", id: `remind:${request.id}:${request.version}:${which}`, dueAt };
+  return { kind: "schedule", job: "remind", id: escalationJobId(request, which), dueAt };
 }
+
+export const escalationJobId = ({ id, version }: Request, which: string): string => `remind:${id}:${version}:${which}`;
+
+/** Whether the job was stored because the request's incident became a P0 or P1. */
+export const isRaisedJob = (id: string): boolean => id.split(":")[3]?.startsWith("raised-") === true;
 
 /** Parses a job id into version and level (`turn` for a newly opened stage); null for any other id. */
 export function parseEscalationJob(

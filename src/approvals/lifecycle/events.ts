@@ -5,8 +5,11 @@ import type { Digest } from "../../core/json/digest.ts";
 import type { Assurance, Loan, Person, PersonRef } from "../../core/person.ts";
 import type { Decision, Requirement } from "../../core/policy/policy.ts";
 import type { JobKind } from "../../core/ports/store.ts";
+import type { AfterChange } from "../../core/records/after-change.ts";
 import type { AuditEvent } from "../../core/records/audit.ts";
+import type { WorkloadState } from "../../core/records/auto-undo.ts";
 import type { HaltSetting } from "../../core/records/halt.ts";
+import type { Severity } from "../../core/records/incident.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
 import type { Request, StepRecord, StepUpProof } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
@@ -49,6 +52,16 @@ export type LifecycleEvent =
   | { readonly kind: "groups-lost"; readonly says: string }
   /** It is time to notify these people, who can approve now. */
   | ({ readonly kind: "ring"; readonly version: number } & Escalation)
+  /** These people, who can approve now, get a direct message. */
+  | {
+      readonly kind: "call";
+      readonly version: number;
+      readonly people: readonly PersonRef[];
+      /** Its incident has become a P0 or P1. */
+      readonly severity?: Severity;
+      /** The requester reminds them. */
+      readonly by?: Person;
+    }
   /** Somebody says that they started, or stopped, reviewing the request. */
   | { readonly kind: "look"; readonly by: Person }
   | { readonly kind: "look-away"; readonly by: Person }
@@ -92,6 +105,9 @@ export type LifecycleEvent =
        */
       readonly glass?: Refusal | null;
       readonly as?: Person;
+      readonly afterChange?: AfterChange;
+      /** For a plan with an undo: the workload as the change will leave it, by the plan that was just made. */
+      readonly left?: WorkloadState;
     }
   /** Approved, and not yet started for this reason. */
   | { readonly kind: "waits"; readonly says: string }

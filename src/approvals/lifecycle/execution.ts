@@ -16,7 +16,7 @@ import { groupsExpired, invalidVoteReason, isDenied, quorumOf, stillNeeded } fro
 import { audit } from "./audit-events.ts";
 import type { Effect, Holder, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
 import { powersAfter, underBothPolicies } from "./incident-powers.ts";
-import { expireJob, recoverJob } from "./jobs.ts";
+import { autoUndoJob, expireJob, recoverJob } from "./jobs.ts";
 import { haltedRefusal, requestDetailsHint } from "./messages.ts";
 import { voidedEffects, voidVotes } from "./progress.ts";
 import { tallyVotes } from "./votes.ts";
@@ -44,11 +44,20 @@ export function claim(request: Request, event: Of<"claim">, context: LifecycleCo
     steps: [],
     ...(event.as === undefined ? {} : { as: event.as }),
   };
-  const next: Request = { ...held, state: "executing", execution, says: "being written" };
+  const { afterChange, left } = event;
+  const next: Request = {
+    ...held,
+    ...(afterChange && { afterChange }),
+    ...(left && { autoUndo: { state: "armed", left } }),
+    state: "executing",
+    execution,
+    says: "being written",
+  };
   const details = { runner: event.runner, fence: execution.fence, drift: event.drift, policy: event.decision.policy };
   const effects: Effect[] = [
     audit("execution.claimed", next, { details }),
     recoverJob(next, execution.fence, execution.leaseUntil),
+    ...(event.left === undefined ? [] : [autoUndoJob(next, now)]),
     { kind: "card" },
   ];
   return { request: next, effects };

@@ -3,6 +3,7 @@
 import { isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { breakGlass } from "./break-glass.ts";
+import { call } from "./call.ts";
 import type { Effect, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
 import {
   abandoned,
@@ -76,6 +77,8 @@ function stepOpen(request: Request, event: LifecycleEvent, context: LifecycleCon
       return groupsLost(request, event, context);
     case "ring":
       return notifyLevel(request, event, context);
+    case "call":
+      return call(request, event, context);
     case "look":
       return startLooking(request, event, context);
     case "look-away":

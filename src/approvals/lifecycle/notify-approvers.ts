@@ -4,6 +4,7 @@
 import type { Request } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { audit } from "./audit-events.ts";
+import { withPeople } from "./call.ts";
 import { escalationJob, postponeMs } from "./escalation.ts";
 import type { EscalationLevel, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
 import { isLooking } from "./looking.ts";
@@ -37,7 +38,12 @@ export function notifyLevel(request: Request, event: EscalationEvent, { now }: L
   const { ring: which, mentioned, named, why } = event;
   const userIds = new Set([...(request.asked?.userIds ?? []), ...asked.map((one) => one.userId)]);
   const reached = which === "turn" ? rung : which;
-  const next: Request = { ...request, asked: { ...request.asked, rung: reached, userIds: [...userIds] } };
+  const isCall = (which === 1 || which === "turn") && request.called !== undefined;
+  const next: Request = {
+    ...request,
+    asked: { ...request.asked, rung: reached, userIds: [...userIds] },
+    ...(isCall ? { called: withPeople(request.called, asked) } : {}),
+  };
   const details = { ring: which === "turn" ? 1 : which, asked: asked.map((one) => one.userId), why };
   return {
     request: next,

@@ -7,6 +7,7 @@ import type { Digest } from "../../core/json/digest.ts";
 import type { Thread } from "../../core/messages/thread.ts";
 import { type Person, type PersonRef, refOf } from "../../core/person.ts";
 import type { Question, Requirement } from "../../core/policy/policy.ts";
+import type { UndoneChange } from "../../core/records/auto-undo.ts";
 import type { IncidentPowers } from "../../core/records/incident-powers.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
 import type { ParentRun, Request } from "../../core/records/request.ts";
@@ -47,6 +48,7 @@ export interface OpenRequestInput {
   readonly card: Thread;
   readonly deliveryKey?: string;
   readonly under?: ParentRun | undefined;
+  readonly undoes?: UndoneChange | undefined;
   readonly incident?: string | undefined;
   readonly powers?: IncidentPowers | undefined;
   readonly endsWith?: string | undefined;
@@ -71,9 +73,9 @@ export function openRequest(opening: OpenRequestInput): Stepped | Refusal {
     reason,
     ...ticketsOf(requirement, reason),
     state: free ? "approved" : "planned",
-    expiresAt: expiresAt(opening, now),
+    expiresAt: opening.undoes?.until ?? expiresAt(opening, now),
     quorumAt: free ? now : null,
-    startBy: free ? startBefore(opening, now) : null,
+    startBy: free ? (opening.undoes?.until ?? startBefore(opening, now)) : null,
     says: free ? "needs no approval" : formatRemainingNeed(requirement.need, []),
   };
   return { request, effects: effectsOf(request, opening) };
@@ -106,6 +108,7 @@ function record(
     ...(plan.access === undefined ? {} : { beneficiary: plan.access.beneficiary }),
     ...(opening.deliveryKey === undefined ? {} : { deliveryKey: opening.deliveryKey }),
     ...(opening.under === undefined ? {} : { under: opening.under }),
+    ...(opening.undoes === undefined ? {} : { undoes: opening.undoes }),
     ...(opening.incident === undefined ? {} : { incident: opening.incident }),
     ...(opening.powers === undefined ? {} : { powers: opening.powers }),
     ...(opening.endsWith === undefined ? {} : { endsWith: opening.endsWith }),
@@ -175,13 +178,21 @@ function effectsOf(request: Request, { requester: by, question }: OpenRequestInp
     needs: request.requirement === null ? "" : formatNeed(request.requirement.need),
     demands: request.requirement === null ? [] : demandsOf(request.requirement),
     question: recordedQuestion(question),
+    ...(request.plan.undoIfWorse && { undoIfWorse: request.plan.undoIfWorse.title }),
     risks: [...new Set(request.plan.risks.map((risk) => risk.kind))].sort(),
   };
   const created = audit("request.created", request, { by, details });
   if (request.requirement !== null) return [created, expireJob(request, request.expiresAt), { kind: "card" }];
-  const inRun = request.under === undefined ? {} : { approvedIn: request.under.request };
+  const approvedIn = (request.under ?? request.undoes)?.request;
   const approved = audit("request.approved", request, {
-    details: { approvers: [], rules: request.rules, ...inRun, ...relaxedIn(request) },
+    details: {
+      approvers: [],
+      rules: request.rules,
+      ...(approvedIn && { approvedIn }),
+      ...(request.undoes && { isUndo: true }),
+      ...(request.undoes?.isByBreakGlass && { isByBreakGlass: true }),
+      ...relaxedIn(request),
+    },
   });
   return [created, approved, executeJob(request, startAt(request.plan, request.createdAt)), { kind: "card" }];
 }

@@ -22,7 +22,8 @@ export function posted(request: Request, { cardTs }: Of<"posted">, context: Life
   if (request.postedAt !== null)
     return refuse("already-so", `${request.id} is already posted.`, requestDetailsHint(request));
   const next: Request = { ...request, postedAt: context.now, card: { ...request.card, ts: cardTs } };
-  const effect = audit("request.posted", next, { details: { ts: cardTs } });
+  const called = request.asked === undefined ? {} : { called: request.asked.userIds };
+  const effect = audit("request.posted", next, { details: { ts: cardTs, ...called } });
   if (request.state !== "planned") return { request: next, effects: [effect] };
   const stepped = tallyVotes({ ...next, state: "pending" }, [effect], context);
   if (stepped.request.state !== "pending") return stepped;
@@ -58,9 +59,12 @@ export function replanned(request: Request, event: Of<"replanned">, { now }: Lif
   if (requirement === null) return changedUnseen(request, event, now);
   const voided = activeVotes(request);
   const { asked: _, ...kept } = request;
+  const called = request.called?.people.map(({ userId }) => userId) ?? [];
   const { narrowed } = event;
   const next: Request = {
     ...voidBreakGlassUse(kept, now),
+    // The escalation levels begin again, and the same people are called for the new card.
+    ...(called.length === 0 ? {} : { asked: { rung: 0, userIds: called } }),
     plan: event.plan,
     requirement,
     nonce: event.nonce,
@@ -170,7 +174,7 @@ function expired(request: Request, now: number, why: string): Stepped {
 
 /** Before the start, cancels the request. While its result is being watched, ends the watch. */
 export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: LifecycleContext): Stepped | Refusal {
-  const { requirement } = request;
+  const requirement = request.undoes?.met ?? request.requirement;
   const isApprover = requirement !== null && mayStop(requirement, by.groups);
   if (!isHuman(by, request.requester.human) && !isApprover)
     return refuse(

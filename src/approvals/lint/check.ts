@@ -17,6 +17,7 @@ import { assuranceProblems, notifyGroupProblems, slackGroupProblems, tierProblem
 import { reasonProblems, ticketProblems } from "./reason.ts";
 import { signInProblems } from "./sign-in.ts";
 import { calendarProblems, windowProblems } from "./time.ts";
+import { undoProblems } from "./undo.ts";
 import { unreachableRuleProblems } from "./unreachable.ts";
 import { waitingProblems } from "./waiting.ts";
 
@@ -48,6 +49,7 @@ function ruleProblems(rule: Rule, index: number, facts: PolicyFacts): readonly P
   const matching = [
     ...matchProblems(rule.match, [...path, "when"], facts),
     ...limitProblems(rule, path),
+    ...undoProblems(rule, path),
     ...slackGroupProblems(rule, path, facts.policy.groups),
     ...incidentProblems(rule, index, facts),
     ...ciProblems(rule, index, facts),

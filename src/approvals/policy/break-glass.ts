@@ -44,7 +44,10 @@ export function checkBreakGlass(
 
 /** Like `checkBreakGlassScope`, but also covers the route that a typed `rollback` took. */
 export function checkBreakGlassPlan(rule: BreakGlass, plan: Plan, question: Question): Refusal | null {
-  return checkBreakGlassScope(rule, asTypedRollback(rule, plan, question), plan.title);
+  const own = checkBreakGlassScope(rule, asTypedRollback(rule, plan, question), plan.title);
+  // Break-glass stands for the approvals of the undo too, so it must reach that as well.
+  const { title = "", questions = [] } = plan.undoIfWorse ?? {};
+  return questions.reduce((found, undo) => found ?? checkBreakGlassScope(rule, { ...question, ...undo }, title), own);
 }
 
 /**

@@ -38,6 +38,11 @@ export function rulesFor({ rules }: Policy, verb: string): readonly Rule[] {
     return rules.filter(
       ({ effect, match }) => effect.kind === "deny" || match.verbs.some((one) => one.startsWith("drill")),
     );
+  // A watch posts to a channel for months. No wildcard of an older policy was written with that in mind.
+  if (verb === "watch")
+    return rules.filter(
+      ({ effect, match }) => effect.kind === "deny" || match.verbs.some((one) => /^watch\*?$/.test(one)),
+    );
   if (!byNameOnly.has(verb)) return rules;
   return rules.filter(({ effect, match }) => effect.kind === "deny" || match.verbs.length > 0);
 }

@@ -11,8 +11,10 @@ import { executionEvents } from "./of-executions.ts";
 import { grantEvents } from "./of-grants.ts";
 import { identityEvents } from "./of-identity.ts";
 import { incidentEvents } from "./of-incidents.ts";
+import { outsideChangeEvents } from "./of-outside-changes.ts";
 import { requestEvents } from "./of-requests.ts";
 import { runEvents } from "./of-runs.ts";
+import { subscriptionEvents } from "./of-subscriptions.ts";
 import { terminationEvents } from "./of-terminations.ts";
 import { undoEvents } from "./of-undos.ts";
 import { voteEvents } from "./of-votes.ts";
@@ -34,6 +36,8 @@ export const eventKinds: Readonly<Record<AuditCode, EventKind>> = {
   ...grantEvents,
   ...accessReviewEvents,
   ...windowEvents,
+  ...outsideChangeEvents,
+  ...subscriptionEvents,
   ...breakGlassEvents,
 };
 

@@ -21,11 +21,13 @@ const lent = { delegation: "d-4k7m2qx", from: "U061F7AUR", to: "U0G9QF9C6", grou
 export const approverEvents = {
   "approvers.asked": {
     details: {
-      ring: count("1: who is on shift. 2: everybody who can. 3: those who can find somebody."),
+      ring: count(
+        "1: who is on shift, or is called by direct message. 2: everybody who can. 3: those who can find somebody.",
+      ),
       asked: texts("Who was asked, as user ids; empty when only the approvals channel was told."),
       why: oneOf(
-        ["on-shift", "can", "unknown", "escalation"],
-        "By what they were chosen; `unknown` when who is on shift could not be known.",
+        ["on-shift", "can", "unknown", "escalation", "incident", "reminder"],
+        "By what they were chosen; `unknown` when who is on shift could not be known, `incident` when it became a P0 or P1, `reminder` when the requester asked for it.",
       ),
       says,
     },

@@ -62,6 +62,7 @@ export const requestEvents = {
       rules: texts("The rules that decided."),
       needs: text("The approvals that the policy asked for, in words; empty for none."),
       demands: texts("What the approvals had to be besides, such as by a fresh sign-in."),
+      undoIfWorse: text("The undo that is approved with it, in one sentence."),
       question,
       says,
     },
@@ -75,6 +76,7 @@ export const requestEvents = {
   "request.posted": {
     details: {
       ts: text("The card's ts in the record's channel."),
+      called: texts("Who is called by direct message, as user ids."),
       reposted: yesOrNo("True when the card was gone and was posted again."),
       says,
     },
@@ -121,7 +123,9 @@ export const requestEvents = {
       approvers: texts("Who approved, as user ids."),
       rules: texts("The rules that asked for it."),
       relaxedIn: text("The incident whose rules permitted or relaxed it."),
-      approvedIn: text("Of a step of a run: the request whose approvals count for it."),
+      isUndo: yesOrNo("It is the automatic undo of `approvedIn`."),
+      isByBreakGlass: yesOrNo("Of an automatic undo: break-glass stood for the approvals of `approvedIn`."),
+      approvedIn: text("Of a step of a run, or an automatic undo: the request whose approvals count for it."),
       says,
     },
     required: ["approvers"],

@@ -81,6 +81,10 @@ export const botSentences = {
     did: ({ details }) => [`freeze ${textAt(details, "freeze")} is over${quoted(details.reason)}`],
     not: ({ details }) => [`freeze ${textAt(details, "freeze")} is over: ${recordedMessage(details)}`],
   },
+  "change.outside": {
+    did: ({ details }) => [recordedMessage(details)],
+    not: "an object was changed outside the bot",
+  },
   "post.altered": {
     did: ({ details }) => [`somebody ${textAt(details, "how")} a message of the bot (${textAt(details, "key")})`],
     not: "a message of the bot was altered",

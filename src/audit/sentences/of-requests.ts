@@ -1,6 +1,8 @@
 // Sentences for the audit events of requests and votes.
+
 import { listAt, textAt } from "../../core/json/json.ts";
 import { code } from "../../core/messages/message.ts";
+import type { RefusalCode } from "../../core/refusal-codes.ts";
 import { lowerFirst, moment, quoted, recordedMessage, say } from "./phrases.ts";
 import type { FormatClause, SentenceTemplate } from "./template.ts";
 
@@ -11,11 +13,31 @@ const denied: FormatClause = ({ details }, names) => {
   return say`${deniers.length === 0 ? "it" : deniers} ${deniers.length === 0 ? "was denied" : "denied it"}${quoted(details.reason)}`;
 };
 
+/** Refusals for how a command was typed. Nobody denied the person anything. */
+const mistakes: readonly string[] = [
+  "no-such-verb",
+  "missing-argument",
+  "bad-argument",
+  "unknown-flag",
+  "too-many-words",
+  "unclosed-quote",
+  "no-such-cluster",
+  "no-such-kind",
+  "no-such-namespace",
+  "no-such-target",
+  "no-such-revision",
+  "ambiguous-target",
+  "wrong-kind",
+] satisfies readonly RefusalCode[];
+
 export const requestSentences = {
   "request.refused": {
     did: (record, names) => say`${names.actor(record)} was refused ${code(textAt(record.details, "command"))}`,
-    not: (record, names) =>
-      say`${names.actor(record)} was refused ${code(textAt(record.details, "command"))}: ${recordedMessage(record.details)}`,
+    not(record, names) {
+      const { details } = record;
+      const how = mistakes.includes(textAt(details, "refusal")) ? "mistyped" : "was refused";
+      return say`${names.actor(record)} ${how} ${code(textAt(details, "command"))}: ${recordedMessage(details)}`;
+    },
   },
   "request.dry-run": {
     did: (record, names) => say`${names.actor(record)} looked at a plan only: ${textAt(record.details, "title")}`,
@@ -56,7 +78,7 @@ export const requestSentences = {
         ? [
             details.approvedIn === undefined
               ? "it needs no more approvals"
-              : `it is a step of ${textAt(details, "approvedIn")}, and was approved there`,
+              : `it is ${details.isUndo === true ? "the undo" : "a step"} of ${textAt(details, "approvedIn")}, ${details.isByBreakGlass === true ? "which break-glass started" : "and was approved there"}`,
           ]
         : say`its approvals are complete, by ${names.all(details.approvers)}`,
     not: "its approvals are not complete",
@@ -86,10 +108,13 @@ export const requestSentences = {
       say`the vote of ${names.all(details.votes)} no longer counts (${textAt(details, "why")}): ${recordedMessage(details)}`,
   },
   "approvers.asked": {
-    did: ({ details }, names) =>
-      listAt(details, "asked").length === 0
+    did(record, names) {
+      const { details } = record;
+      if (details.why === "reminder") return say`${names.actor(record)} reminded ${names.all(details.asked)} of it`;
+      return listAt(details, "asked").length === 0
         ? ["the approvals channel was told that it waits"]
-        : say`${names.all(details.asked)} ${listAt(details, "asked").length === 1 ? "was" : "were"} asked to approve it`,
+        : say`${names.all(details.asked)} ${listAt(details, "asked").length === 1 ? "was" : "were"} asked to approve it`;
+    },
     not: "not everybody who can approve could be asked",
   },
   "look.started": {

@@ -1,4 +1,4 @@
-// Sentences for the audit events of undoing a temporary change.
+// Sentences for the audit events of undoing a temporary change, or one that made things worse.
 
 import { recordedMessage } from "./phrases.ts";
 import type { SentenceTemplate } from "./template.ts";
@@ -7,7 +7,7 @@ const template = (status: string): SentenceTemplate => ({
   did: ({ details }) => [
     `the undo${details.isDrill === true ? " of the drill" : ""} ${status}: ${recordedMessage(details)}`,
   ],
-  not: "a timed change is not undone yet",
+  not: "the change is not undone",
 });
 
 export const undoSentences = {

@@ -11,6 +11,7 @@ import { incidentSentences } from "./of-incidents.ts";
 import { peopleSentences } from "./of-people.ts";
 import { requestSentences } from "./of-requests.ts";
 import { runSentences } from "./of-runs.ts";
+import { subscriptionSentences } from "./of-subscriptions.ts";
 import { terminationSentences } from "./of-terminations.ts";
 import { undoSentences } from "./of-undos.ts";
 import { type Names, recordedMessage, say } from "./phrases.ts";
@@ -22,6 +23,7 @@ const templates: Readonly<Record<AuditCode, SentenceTemplate>> = {
   ...runSentences,
   ...incidentSentences,
   ...canarySentences,
+  ...subscriptionSentences,
   ...undoSentences,
   ...terminationSentences,
   ...requestSentences,

@@ -1,7 +1,22 @@
-// Renders a warning that lists what an answer could not read.
-import type { Part } from "../../core/messages/message.ts";
+// Renders what an answer could not read.
+
+import { folded } from "../../core/messages/folded.ts";
+import type { Part, Piece } from "../../core/messages/message.ts";
+import { notInAllNamespaces } from "../../kubernetes/live/list.ts";
 
 const maxShown = 5;
+
+/**
+ * For an answer whose heading says that it is incomplete. The namespaces that a person may not read are the same in
+ * every answer, so they are folded away. A cluster that did not answer is not.
+ */
+export function gapParts(gaps: readonly string[]): readonly Piece[] {
+  const line = (gap: string): Piece => ({ kind: "small", text: [`Not read: ${gap}`] });
+  const { usual = [], others = [] } = Object.groupBy(gaps, (gap) =>
+    gap.endsWith(notInAllNamespaces) ? "usual" : "others",
+  );
+  return [...others.map(line), ...folded("Only the namespaces that you may read", usual.map(line))];
+}
 
 export function notRead(gaps: readonly string[]): readonly Part[] {
   if (gaps.length === 0) return [];

@@ -1,7 +1,7 @@
 // Summarises a plan with many objects by operation and kind. The attached diff has each object.
 
 import { isEviction, kindTitle } from "../../core/kube/kube.ts";
-import type { Part } from "../../core/messages/message.ts";
+import type { Piece } from "../../core/messages/message.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { operationLabelOf } from "../format.ts";
 
@@ -11,7 +11,7 @@ export const maxListedObjects = 20;
 const namesShown = 5;
 
 /** What is deleted comes first, then what changes. */
-export function groupedParts(objects: readonly PreviewedChange[]): readonly Part[] {
+export function groupedParts(objects: readonly PreviewedChange[]): readonly Piece[] {
   const lines = (["delete", "update", "create"] as const).flatMap((operation) => {
     const alike = Map.groupBy(
       objects.filter((change) => change.operation === operation),

@@ -6,7 +6,7 @@ import {
   bold,
   code,
   type Icon,
-  type Part,
+  type Piece,
   person,
   type Span,
   type Text,
@@ -25,6 +25,7 @@ import {
   type StepRecord,
   type Ticket,
   type Vote,
+  writtenAsApproved,
 } from "../../core/records/request.ts";
 import { plural } from "../../core/text/plural.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -32,18 +33,20 @@ import { sentence as commands } from "../../core/verbs/command-text.ts";
 import type { ChangeCardContent } from "../change-view.ts";
 import { moreInDiff } from "../format.ts";
 import { changeView } from "../view.ts";
+import { plannedUndoParts } from "./auto-undo.ts";
 import { groupedParts, maxListedObjects } from "./grouped-changes.ts";
 
 /** How many changed fields the card shows. The rest are in the attached diff, and the card says so. */
 const fieldsShown = 12;
 
-export function planParts(plan: Plan): readonly Part[] {
+export function planParts(plan: Plan): readonly Piece[] {
   const known = plan.risks.filter((risk) => risk.isKnown === true);
-  const parts: Part[] = [
+  const parts: Piece[] = [
     ...riskParts(plan.risks.filter((risk) => risk.isKnown !== true)),
     ...accessParts(plan),
     ...changeParts(plan.changes),
     ...highlightParts(plan),
+    ...plannedUndoParts(plan),
     ...(known.length === 0 ? [] : [{ kind: "text", text: ["Risks that were there before and stay:"] } as const]),
     ...riskParts(known),
   ];
@@ -53,7 +56,7 @@ export function planParts(plan: Plan): readonly Part[] {
   return parts;
 }
 
-export function highlightParts({ highlights = [] }: Plan): readonly Part[] {
+export function highlightParts({ highlights = [] }: Plan): readonly Piece[] {
   return highlights.length === 0 ? [] : [{ kind: "text", text: [highlights.join("\n")] }];
 }
 
@@ -66,7 +69,7 @@ const levelIcons = { high: "high", medium: "medium", low: "low" } as const satis
 const namesShown = 20;
 
 /** Names who could approve now, and counts those who do not fit. */
-export function eligibleParts(eligible: readonly { readonly userId: string }[]): readonly Part[] {
+export function eligibleParts(eligible: readonly { readonly userId: string }[]): readonly Piece[] {
   if (eligible.length === 0) return [];
   const more = eligible.length > namesShown ? [`and ${eligible.length - namesShown} more`] : [];
   const names = eligible.slice(0, namesShown).flatMap((one) => [person(one.userId), " "]);
@@ -74,9 +77,9 @@ export function eligibleParts(eligible: readonly { readonly userId: string }[]):
 }
 
 /** Renders every risk, the worst first, and omits none. Risks of one kind and level are grouped. */
-export function riskParts(risks: readonly RiskFact[]): readonly Part[] {
+export function riskParts(risks: readonly RiskFact[]): readonly Piece[] {
   const groups = Map.groupBy(risks, (risk) => `${risk.level} ${risk.kind}`);
-  return [...groups.values()].flatMap((group): Part[] => {
+  return [...groups.values()].flatMap((group): Piece[] => {
     const [first] = group;
     if (first === undefined) return [];
     const more =
@@ -104,13 +107,13 @@ const byText = {
 } as const satisfies Record<Credential, string>;
 
 /** Renders who gains which rights. It goes before the objects, because the rights are what people approve. */
-export function accessParts({ access }: Plan): readonly Part[] {
+export function accessParts({ access }: Plan): readonly Piece[] {
   if (access === undefined) return [];
   const { beneficiary, gains, kind, where, credential } = access;
   const verb = kind === "grant" ? "gets these new rights" : "keeps these rights";
   const hidden = gains.length - gainsShown;
   const more = hidden > 0 ? `\n… and ${hidden} more resources, which the attached diff names` : "";
-  const parts: Part[] = [
+  const parts: Piece[] = [
     {
       kind: "text",
       icon: "info",
@@ -134,10 +137,13 @@ export function accessParts({ access }: Plan): readonly Part[] {
  * Renders many objects grouped by kind, then the lines of all other changes together, then changes with their own
  * parts.
  */
-function changeParts(changes: readonly PlannedChange[]): readonly Part[] {
+export function changeParts(
+  changes: readonly PlannedChange[],
+  contentOf = (change: PlannedChange): ChangeCardContent => changeView(change).card(),
+): readonly Piece[] {
   const objects = objectChanges(changes);
   const isMany = objects.length > maxListedObjects;
-  const told = changes.filter((change) => !isMany || change.kind !== "object").map((one) => changeView(one).card());
+  const told = changes.filter((change) => !isMany || change.kind !== "object").map((one) => contentOf(one));
   return [
     ...(isMany ? groupedParts(objects) : []),
     ...linesParts(told.filter((one) => one.kind === "lines")),
@@ -145,7 +151,7 @@ function changeParts(changes: readonly PlannedChange[]): readonly Part[] {
   ];
 }
 
-export function linesParts(told: readonly Extract<ChangeCardContent, { readonly kind: "lines" }>[]): readonly Part[] {
+export function linesParts(told: readonly Extract<ChangeCardContent, { readonly kind: "lines" }>[]): readonly Piece[] {
   const lines: string[] = [];
   let hidden = 0;
   for (const one of told) {
@@ -158,7 +164,7 @@ export function linesParts(told: readonly Extract<ChangeCardContent, { readonly 
   if (lines.length === 0) return [];
   const shown = lines.slice(0, 40);
   hidden += lines.length - shown.length;
-  const parts: Part[] = [{ kind: "code", text: shown.join("\n") }];
+  const parts: Piece[] = [{ kind: "code", text: shown.join("\n") }];
   if (hidden > 0) parts.push(moreInDiff(hidden));
   return parts;
 }
@@ -183,9 +189,11 @@ export function requesterText(requester: PersonRef): Text {
     : [person(requester.userId), formatAgentSuffix(requester)];
 }
 
-export function requestFields(request: Request): Part {
+export function requestFields(request: Request): Piece {
   const { agent } = request.requester;
-  const why: Text = request.reason === null ? ["no reason given"] : [`“${visible(request.reason)}”`];
+  // An automatic undo carries the reason of its change.
+  const reason = request.undoes === undefined ? request.reason : null;
+  const why: Text = reason === null ? [inPlaceOfReason(request)] : [`“${visible(reason)}”`];
   return {
     kind: "fields",
     fields: [
@@ -209,6 +217,12 @@ export function requestFields(request: Request): Part {
   };
 }
 
+function inPlaceOfReason({ incident, context, undoes }: Request): string {
+  if (undoes !== undefined) return `the automatic undo of ${undoes.request}`;
+  if (incident !== undefined) return `incident ${incident}`;
+  return context?.finding === undefined ? "no reason given" : "the finding of a diagnosis";
+}
+
 function ticketField({ tickets = [] }: Request): readonly { readonly label: string; readonly value: Text }[] {
   if (tickets.length === 0) return [];
   const value = tickets.flatMap((ticket, index): Text => [...(index === 0 ? [] : [" "]), ticketSpan(ticket)]);
@@ -221,7 +235,7 @@ export function ticketSpan({ id, url }: Ticket): Span {
 }
 
 /** Shows who used break-glass, and why. It goes before the votes, because it replaces the missing ones. */
-function breakGlassParts({ brokenGlass: glass }: Request): readonly Part[] {
+function breakGlassParts({ brokenGlass: glass }: Request): readonly Piece[] {
   if (glass === undefined) return [];
   const so =
     glass.voidedAt === null
@@ -230,11 +244,11 @@ function breakGlassParts({ brokenGlass: glass }: Request): readonly Part[] {
   return [{ kind: "text", icon: "high", text: [person(glass.by.userId), so, `: “${visible(glass.reason)}”`] }];
 }
 
-export function voteParts(request: Request): readonly Part[] {
+export function voteParts(request: Request): readonly Piece[] {
   return [...breakGlassParts(request), ...activeVotes(request).map(votePart)];
 }
 
-function votePart(vote: Vote): Part {
+function votePart(vote: Vote): Piece {
   const reason = vote.reason === null ? "" : `: “${visible(vote.reason)}”`;
   const freshly = vote.stepUp === undefined ? "" : " with a fresh sign-in";
   return {
@@ -245,9 +259,9 @@ function votePart(vote: Vote): Part {
 }
 
 /** "Ben is looking (since 10:02)": by name, so that nobody is notified by it. */
-export function lookingParts({ looking = [] }: Request): readonly Part[] {
+export function lookingParts({ looking = [] }: Request): readonly Piece[] {
   return looking.map(
-    ({ by, since }): Part => ({
+    ({ by, since }): Piece => ({
       kind: "text",
       icon: "info",
       text: [bold(visible(by.name)), " is looking (since ", time(since), ")"],
@@ -285,7 +299,8 @@ export function stateOf(request: Request): string {
 
 /** The notification text of a request: "Restart checkout waits to be approved (r-4k7m2qx)". */
 export function noticeOf(request: Request): string {
-  return `${request.plan.title} ${stateOf(request)} (${request.id})`;
+  const kind = request.undoes === undefined ? "" : "Automatic undo: ";
+  return `${kind}${request.plan.title} ${stateOf(request)} (${request.id})`;
 }
 
 /** Formats " It starts at …" for a request that runs later, not on approval. */
@@ -337,13 +352,13 @@ export function sentence(says: string): string {
 export const sentenceText = (says: string): Text => commands(sentence(says));
 
 /** Shows the outcome for each object, including those not reached, when the state alone does not say enough. */
-export function stepParts(request: Request): readonly Part[] {
+export function stepParts(request: Request): readonly Piece[] {
   const steps = request.execution?.steps ?? [];
   const isBad = request.state === "failed" || request.state === "unknown";
   if (request.execution === null || (steps.length <= 1 && !isBad)) return [];
   // For a canary that was reverted, "was written" would mislead.
   if (request.plan.end?.canary !== undefined && steps[0]?.state === "written") return [];
-  return request.plan.changes.map((change, index): Part => {
+  return request.plan.changes.map((change, index): Piece => {
     const step = steps.find((one) => one.index === index);
     if (step === undefined) {
       const name = changeView(change).name;
@@ -355,7 +370,8 @@ export function stepParts(request: Request): readonly Part[] {
     }
     const isGood = step.state === "written" || step.state === "found-done";
     const icon = isGood ? "ok" : step.state === "not-started" ? "info" : "warn";
-    return { kind: "text", icon, text: [code(step.object), ...commands(` ${stepLabels[step.state]}. ${step.says}`)] };
+    const says = step.says === writtenAsApproved ? "" : ` ${step.says}`;
+    return { kind: "text", icon, text: [code(step.object), ...commands(` ${stepLabels[step.state]}.${says}`)] };
   });
 }
 

@@ -13,14 +13,14 @@ export const checkChannels: Check = async (context) => {
   ]);
 };
 
-function writtenTo({ channels, policy, operations, reports, incidents }: Config): readonly string[] {
+function writtenTo({ channels, policy, operations, reports, watches, incidents }: Config): readonly string[] {
   const byRule = policy.rules.flatMap(({ effect }) => (effect.kind === "approvals" ? effect.requirement.tell : []));
   const ofOperators = operations.notifyChannel === null ? [] : [operations.notifyChannel];
   return [
     channels.approvals,
     channels.audit,
     ...ofOperators,
-    ...reports.map(({ channel }) => channel),
+    ...[...reports, ...watches.channels].map(({ channel }) => channel),
     ...[incidents.channel, incidents.updatesChannel].filter((name) => name !== undefined),
     ...byRule,
     ...(policy.breakGlass?.tell ?? []),

@@ -16,18 +16,25 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { requestCard } from "../../dispatch/render/card.ts";
-import { formBody } from "../../dispatch/vote/vote.ts";
-import { fit, messageBudget } from "../../integrations/slack/render/fit.ts";
+import { formBody } from "../../dispatch/render/vote-form.ts";
+import { type Fitted, fit, messageBudget } from "../../integrations/slack/render/fit.ts";
+import { formView } from "../../integrations/slack/render/form-view.ts";
 import { formMemo } from "../../integrations/slack/render/memo.ts";
-import { formView, homeView } from "../../integrations/slack/render/views.ts";
+import { type BlockContainer, olderBlocks } from "../../integrations/slack/render/older-blocks.ts";
+import { homeView } from "../../integrations/slack/render/views.ts";
 import { voteView } from "../../integrations/slack/render/vote-view.ts";
 import { sanitizeMessage } from "../../integrations/slack/sanitize.ts";
 import type { Payload } from "../../integrations/slack/workspace-checks.ts";
 
 export interface Sample {
   readonly name: string;
+  /** With older blocks only: Slack must take it. */
   readonly payload: Payload;
+  /** The same with newer blocks, if it has any. */
+  readonly newer?: Payload;
 }
+
+type Blocks = Fitted["blocks"];
 
 const userId = "U0000000000";
 const place = { channelId: "C0000000000", threadTs: null };
@@ -37,14 +44,15 @@ export function samplePayloads(config: Config): readonly Sample[] {
   const request = sampleRequest(config);
   const standing = { missing: "1 approval", eligible: [{ userId, name: "Ben" }], because: "rule changes" };
   const vote = { request: request.id, version: 1, choice: "approve", token: "sample" } as const;
-  const body = formBody(request, "approve");
-  const asMessage = (said: Message): Payload => ({
-    message: { blocks: fit(sanitizeMessage(said), messageBudget).blocks },
-  });
+  const isMatched = (): boolean => false;
+  const body = formBody(request, "approve", { isMatched });
+  const asMessage = (said: Message) =>
+    inBothForms(fit(sanitizeMessage(said), messageBudget).blocks, "message", (blocks) => ({ message: { blocks } }));
+  const home = homeView(answer).blocks as Blocks;
   return [
     {
       name: "card of a request",
-      payload: asMessage(requestCard({ request, standing, progress: null, undoCommand: null })),
+      ...asMessage(requestCard({ request, standing, progress: null, undoCommand: null, isMatched })),
     },
     {
       name: "approval form",
@@ -52,10 +60,15 @@ export function samplePayloads(config: Config): readonly Sample[] {
         view: voteView({ ...vote, body, reason: "optional", reasonHint: "Why?" }, { kind: "vote", ...vote, ...place }),
       },
     },
-    { name: "answer with a table", payload: asMessage(answer) },
+    { name: "answer with a table", ...asMessage(answer) },
     { name: "form of a command", payload: { view: formView(form, formMemo(form, place)) } },
-    { name: "home tab", payload: { view: homeView(answer) } },
+    { name: "home tab", ...inBothForms(home, "home", (blocks) => ({ view: { type: "home", blocks } })) },
   ];
+}
+
+function inBothForms(blocks: Blocks, place: BlockContainer, wrap: (blocks: Blocks) => Payload): Omit<Sample, "name"> {
+  const older = olderBlocks(blocks, place);
+  return { payload: wrap(older), ...(older === blocks ? {} : { newer: wrap(blocks) }) };
 }
 
 /** Has each kind of part that the card lacks. */
@@ -66,13 +79,27 @@ const answer = message("Status of shop", [
     kind: "fields",
     fields: [{ label: "Docs", value: [{ kind: "link", url: "https://example.com", text: "Runbook" }] }],
   },
-  { kind: "table", columns: ["Workload", "Ready"], rows: [["checkout", "1/3"]] },
+  { kind: "table", caption: "Workloads", columns: ["Workload", "Restarts"], rows: [["checkout", "3"]] },
+  { kind: "details", title: "Evidence", parts: [{ kind: "code", text: "OOMKilled" }] },
+  {
+    kind: "steps",
+    title: "Steps",
+    steps: (["done", "failed", "running", "pending"] as const).map((status) => ({
+      label: status,
+      status,
+      detail: ["A sample"],
+    })),
+  },
   { kind: "code", text: "Back-off restarting failed container" },
   { kind: "quote", by: "Ana", text: "It crashes." },
   { kind: "progress", done: 1, total: 3, label: "pods ready" },
   { kind: "line" },
   { kind: "menu", label: "Choose one", choices: [{ label: "Logs", command: "logs checkout" }] },
-  { kind: "buttons", buttons: [{ action: "run-command", label: "Diagnose", value: "diagnose checkout" }] },
+  {
+    kind: "buttons",
+    buttons: [{ action: "run-command", label: "Diagnose", value: "diagnose checkout" }],
+    more: [{ action: "run-command", label: "Events", value: "events checkout" }],
+  },
 ]);
 
 const form: Form = {

@@ -5,7 +5,7 @@ import { failureText } from "../../integrations/slack/failure.ts";
 import { canvasesRefusal, tryUpload, userGroupsRefusal, validate } from "../../integrations/slack/workspace-checks.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 import { briefly } from "./reviews.ts";
-import { samplePayloads } from "./sample-cards.ts";
+import { type Sample, samplePayloads } from "./sample-cards.ts";
 
 export const checkCards: Check = async ({ slack, config }) => {
   const api = slack?.open?.api;
@@ -28,8 +28,26 @@ export const checkCards: Check = async ({ slack, config }) => {
         ),
       );
   }
-  return findings.length > 0 ? findings : [ok(what, `Slack accepts ${samples.length} samples of them.`)];
+  if (findings.length > 0) return findings;
+  const newer = config.slackBlocks === "basic" ? [] : await newerBlockFindings(api, samples);
+  return [ok(what, `Slack accepts ${samples.length} samples of them.`), ...newer];
 };
+
+/** No failure, since the bot then sends older blocks. */
+async function newerBlockFindings(api: Api, samples: readonly Sample[]): Promise<readonly Finding[]> {
+  for (const { name, newer } of samples) {
+    const verdict = newer === undefined ? null : await validate(api, newer);
+    if (verdict?.kind === "invalid")
+      return [
+        warn(
+          "newer blocks",
+          `Slack rejects them in the sample ${name}: ${briefly(verdict.errors)}. The bot sends the same content in older blocks.`,
+          "To stop it from trying them each hour, set “slackBlocks: basic”.",
+        ),
+      ];
+  }
+  return [];
+}
 
 /** Source: the errors of docs.slack.dev/reference/methods/files.getUploadURLExternal */
 const uploadRestrictions: Readonly<Record<string, string>> = {

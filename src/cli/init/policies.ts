@@ -3,6 +3,7 @@ import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../../
 import type { Draft } from "./draft.ts";
 import type { Questions } from "./questions.ts";
 import type { Tool } from "./tools.ts";
+import { addWatchedSystems, addWatches } from "./watches.ts";
 
 const rules = ["policy", "rules"];
 const everybody = ["engineers", "approvers"];
@@ -21,7 +22,8 @@ export async function askPolicy(questions: Questions): Promise<Approvals> {
   return ({ "one-approval": 1, "two-approvals": 2, "read-only": null } as const)[policy];
 }
 
-export function addBaseRules({ config, cases }: Draft, approvals: Approvals): void {
+export function addBaseRules(draft: Draft, approvals: Approvals): void {
+  const { config, cases } = draft;
   const from = "approvers";
   config.add(rules, { name: "reads", when: { actions: ["read", "own"], groups: everybody }, allow: true });
   config.add(rules, {
@@ -37,6 +39,7 @@ export function addBaseRules({ config, cases }: Draft, approvals: Approvals): vo
       approvals: { count: 1, from },
     });
   }
+  addWatches(draft, everybody);
   cases.add(["cases"], {
     name: "nobody changes the policy alone",
     given: { who: { groups: "approvers" }, verb: "policy apply" },
@@ -88,7 +91,9 @@ export function addClusterRules(draft: Draft, cluster: NewCluster, approvals: Ap
   }
   if (has("helm")) config.addNamed(rules, { name: `${name}-helm`, when: { ...here, verbs: helmReads }, allow: true });
   const named = listAt(config.json, ...rules).flatMap((rule) =>
-    at(rule, "when", "actions") === "read" ? (at(rule, "when", "system") ?? []) : [],
+    at(rule, "when", "actions") === "read" && at(rule, "when", "subjects") === undefined
+      ? (at(rule, "when", "system") ?? [])
+      : [],
   );
   const system = tools.filter((tool) => tool.urls !== undefined && !named.includes(tool.name)).map((tool) => tool.name);
   if (system.length > 0)
@@ -97,6 +102,7 @@ export function addClusterRules(draft: Draft, cluster: NewCluster, approvals: Ap
       when: { system, actions: "read", groups: everybody },
       allow: true,
     });
+  addWatchedSystems(draft, name);
   if (at(config.json, "identity") !== undefined) requireSignedInApprovers(draft);
   addCases(draft, cluster, approvals);
 }

@@ -1,4 +1,5 @@
 // Asks for the Slack app's tokens, and for channels and people from the workspace's own lists.
+
 import { readFileSync } from "node:fs";
 import { packageFile } from "../../app/version.ts";
 import { type Json, textAt } from "../../core/json/json.ts";
@@ -7,6 +8,7 @@ import { counted } from "../../core/text/plural.ts";
 import { visible } from "../../core/text/visible.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
+import { withAgentView } from "../../integrations/slack/agent-view.ts";
 import { type Api, makeClients } from "../../integrations/slack/clients.ts";
 import { failureOf, failureText } from "../../integrations/slack/failure.ts";
 import { probeSlack } from "../../integrations/slack/probe.ts";
@@ -40,15 +42,23 @@ const tokens = {
   },
 } as const;
 
-export function appLink(): string {
-  return slack.newAppLink(tryJson(readFileSync(packageFile("manifest.json"), "utf8")) ?? {});
+export function appLink(hasAgentView: boolean): string {
+  const manifest = tryJson(readFileSync(packageFile("manifest.json"), "utf8")) ?? {};
+  return slack.newAppLink(hasAgentView ? withAgentView(manifest) : manifest);
 }
 
 /** Sets the checked tokens in `env` too, for `doctor`. An existing installation keeps its tokens where they are. */
-export async function openWorkspace(questions: Questions, draft: Draft, env: NodeJS.ProcessEnv): Promise<Workspace> {
+export async function openWorkspace(
+  questions: Questions,
+  draft: Draft,
+  env: NodeJS.ProcessEnv,
+  hasAgentView: boolean,
+): Promise<Workspace> {
   if (given(env.SLACK_BOT_TOKEN) === null && draft.config.isNew) {
+    if (!hasAgentView)
+      questions.say("On a paid Slack plan, init --agent-view adds a side panel with suggested prompts.");
     questions.say("Open this link to create the Slack app. Pick your workspace, then choose Create.");
-    questions.print(`\n${appLink()}\n`);
+    questions.print(`\n${appLink(hasAgentView)}\n`);
   }
   const botToken = await askToken(questions, "SLACK_BOT_TOKEN", env);
   if (draft.config.isNew) {

@@ -1,14 +1,15 @@
 // `can-i`: shows what the policy would decide for a verb on a target, without making a request.
 
 import { eligibleParts } from "../../changes/render/request.ts";
-import { message, type Part, type Text } from "../../core/messages/message.ts";
+import { folded } from "../../core/messages/folded.ts";
+import { bold, message, type Part, type Text } from "../../core/messages/message.ts";
 import { asDiff, type Decision, type Question } from "../../core/policy/policy.ts";
-import type { ApprovalStatus, Catalogue, PolicyView, VerbEntry } from "../../core/ports/requests.ts";
+import type { ApprovalStatus, Catalogue, PolicyView, SimulatedCommand, VerbEntry } from "../../core/ports/requests.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { flag, scope, type Target, withKeyword, word } from "../../core/verbs/params.ts";
+import { clusterIn, flag, scope, type Target, withKeyword, word } from "../../core/verbs/params.ts";
 import { canIExtraArgs, canIExtraParams, isPersonFirst } from "../../features/access/model/can-i-args.ts";
 
 const verbParam = { usage: "VERB", summary: "the command, with - for a space: set-image" };
@@ -19,7 +20,11 @@ interface Facts {
   readonly lines: readonly string[];
   readonly opens: string | null;
   readonly eligible: ApprovalStatus["eligible"];
+  /** Where only some kinds in the place are refused: the decision about the most common one. */
+  readonly ofCommonKind: Decision | null;
 }
+
+const commonKind = "deployments";
 
 export const canI = defineRead({
   name: "can-i",
@@ -29,6 +34,7 @@ export const canI = defineRead({
   examples: [
     "can-i rollback checkout",
     "can-i delete production:shop/",
+    "can-i delete pods -n shop",
     "can-i set-image checkout",
     "can-i grant @U024BE7LH read-logs on production:shop/ for 2h",
     "can-i restart checkout --agent claude-code",
@@ -36,9 +42,10 @@ export const canI = defineRead({
   ],
   params: {
     verb: word(verbParam),
-    target: withKeyword("on", scope({ summary: "a cluster, a namespace or an object; all if left out" })),
+    target: withKeyword("on", scope({ summary: "a cluster, a namespace, an object or a kind; all if left out" })),
     ...canIExtraParams,
     as: flag({ usage: "CREDENTIAL", summary: "for grant: binding or token" }),
+    kind: flag({ usage: "KIND", summary: "ask about any object of this kind in the target" }),
     waiting: flag({ usage: "VERB", summary: "for breakglass: the command of the waiting request" }),
     agent: flag({ usage: "CLIENT", summary: "ask as your agent with this client id" }),
   },
@@ -56,9 +63,12 @@ export const canI = defineRead({
     const further = canIExtraArgs((waiting ?? verb).name, args);
     if (isRefusal(further)) return further;
     const waits = waiting === null ? {} : { waiting: waiting.name };
-    const command = { verb: verb.name, target: args.target, ...further, ...waits };
+    const kind = args.kind === undefined ? {} : { kind: args.kind };
+    const command = { verb: verb.name, target: args.target, ...further, ...waits, ...kind };
     const agent = args.agent === undefined ? {} : { agent: { client: args.agent, title: args.agent } };
-    const question = await policy.simulate(command, { ...commandContext.person, ...agent }, commandContext);
+    const simulate = (asked: SimulatedCommand) =>
+      policy.simulate(asked, { ...commandContext.person, ...agent }, commandContext);
+    const question = await simulate(command);
     if (isRefusal(question)) return question;
     const decision = await policy.decide(question);
     if (isRefusal(decision)) return decision;
@@ -68,14 +78,28 @@ export const canI = defineRead({
     const tree = policy.explain(decision);
     const lines =
       decision.kind !== "deny" || (await maySeePlaces(policy, question, args.target)) ? tree : tree.slice(0, 1);
-    return { verb: verb.name, decision, lines, opens: policy.opens(question), eligible };
+    const isOfAnyKind = decision.kind === "deny" && args.kind === undefined && args.target.kind !== "object";
+    const narrower = isOfAnyKind ? await simulate({ ...command, kind: commonKind }) : null;
+    const other = narrower === null || isRefusal(narrower) ? null : await policy.decide(narrower);
+    const ofCommonKind = other === null || isRefusal(other) || other.kind === "deny" ? null : other;
+    return { verb: verb.name, decision, lines, opens: policy.opens(question), eligible, ofCommonKind };
   },
-  answer: ({ verb, decision, lines, opens, eligible }) => {
+  answer: ({ verb, decision, lines, opens, eligible, ofCommonKind }, { target }) => {
     const parts: Part[] = [
-      { kind: "text", icon: decision.kind === "deny" ? "stop" : "ok", text: formatDecision(decision, verb) },
+      ...(ofCommonKind === null
+        ? [
+            {
+              kind: "text",
+              icon: decision.kind === "deny" ? "stop" : "ok",
+              text: formatDecision(decision, verb),
+            } as const,
+          ]
+        : byKindParts(verb, target, { all: decision, common: ofCommonKind })),
       ...(opens === null ? [] : [{ kind: "text", icon: "wait", text: [opens] } as const]),
+      // Of the other decisions, the first line says what the answer has said.
+      ...(decision.kind === "approvals" ? [{ kind: "text", text: lines.slice(0, 1) } as const] : []),
       ...eligibleParts(eligible),
-      { kind: "code", text: lines.join("\n") },
+      ...folded("Rule by rule", lines.length > 1 ? [{ kind: "code", text: lines.slice(1).join("\n") }] : []),
       {
         kind: "small",
         text: [
@@ -88,6 +112,22 @@ export const canI = defineRead({
     return message(`can-i ${verb}`, parts);
   },
 });
+
+function byKindParts(
+  verb: string,
+  target: Target,
+  { all, common }: Record<"all" | "common", Decision>,
+): readonly Part[] {
+  const namespace = target.kind === "namespace" ? ` -n ${target.namespace}` : "";
+  const cluster = clusterIn(target);
+  const example = `can-i ${verb.replaceAll(" ", "-")} KIND${namespace}${cluster === null ? "" : ` --cluster ${cluster}`}`;
+  return [
+    { kind: "text", icon: "info", text: ["It depends on the kind."] },
+    { kind: "text", icon: "stop", text: [bold("For every kind"), " · ", ...formatDecision(all, verb)] },
+    { kind: "text", icon: "ok", text: [bold(`For ${commonKind}`), " · ", ...formatDecision(common, verb)] },
+    { kind: "text", text: sentence(`To ask about one kind: \`/ops ${example}\``) },
+  ];
+}
 
 /** The reasons name each object of the plan. A denied person sees the other objects only if they may `diff` them. */
 async function maySeePlaces(policy: PolicyView, question: Question, target: Target): Promise<boolean> {

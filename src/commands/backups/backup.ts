@@ -9,10 +9,10 @@ import { defineChange } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { target } from "../../core/verbs/params.ts";
 import { checkNotHeld } from "../../features/quality/model/holds.ts";
+import { postgresBackup } from "../../kubernetes/backups/cloudnative-pg.ts";
+import { backupLabel, sourceKinds, systemLabelOf } from "../../kubernetes/backups/system.ts";
+import { veleroBackup } from "../../kubernetes/backups/velero.ts";
 import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
-import { postgresBackup } from "./providers/cloudnative-pg.ts";
-import { backupLabel, sourceKinds, systemLabelOf } from "./providers/system.ts";
-import { veleroBackup } from "./providers/velero.ts";
 
 /** Kubernetes' role `view` covers no custom resources, so watching one needs rights too. */
 const createAndWatch = ["create", "get", "list", "watch"];

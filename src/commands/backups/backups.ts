@@ -5,13 +5,13 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { clusterIn, scope, type Target } from "../../core/verbs/params.ts";
+import { postgresSystems } from "../../kubernetes/backups/cloudnative-pg.ts";
+import { jobSystems } from "../../kubernetes/backups/jobs.ts";
+import { type FoundBackups, sourceKinds } from "../../kubernetes/backups/system.ts";
+import { veleroSystems } from "../../kubernetes/backups/velero.ts";
 import { listerOf } from "../../kubernetes/live/list.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
-import { postgresSystems } from "./providers/cloudnative-pg.ts";
-import { jobSystems } from "./providers/jobs.ts";
-import { render } from "./providers/render.ts";
-import { type FoundBackups, sourceKinds } from "./providers/system.ts";
-import { veleroSystems } from "./providers/velero.ts";
+import { render } from "./render.ts";
 
 const tools = [
   ["batch", jobSystems],

@@ -6,6 +6,7 @@ import { hourMs } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flagOf, readDuration, scope, withExample } from "../../core/verbs/params.ts";
 import { listBotChanges } from "./changes/bot-changes.ts";
+import { withPastImages } from "./changes/past-images.ts";
 import { type Facts, render } from "./changes/render.ts";
 import { changesScopeOf } from "./changes/scope.ts";
 
@@ -38,7 +39,8 @@ export const changes = defineRead({
       listBotChanges({ requests, cluster }, query, { kind: "person", person, role: null }),
     ]);
     if (isRefusal(seen)) return seen;
-    return { where, since: query.since, until, seen, own, isWide: namespace === null };
+    const named = await withPastImages(clusters, cluster, seen.changes);
+    return { where, since: query.since, until, seen: { ...seen, changes: named }, own, isWide: namespace === null };
   },
-  answer: render,
+  answer: (facts, _args, { isForProgram }) => render(facts, isForProgram),
 });

@@ -1,16 +1,19 @@
 // `describe`: shows one object as a summary or as YAML, with its recent events and without secret values.
+
 import { randomBytes } from "node:crypto";
 import { mapAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
-import { code, message, type Part } from "../../core/messages/message.ts";
+import { folded } from "../../core/messages/folded.ts";
+import { code, message, type Part, type Piece } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, target } from "../../core/verbs/params.ts";
 import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
 import { redactObject } from "../../kubernetes/redact.ts";
 import { yamlText } from "../../kubernetes/yaml-text.ts";
+import { conditionLines } from "./pages/conditions.ts";
 import { pageOf } from "./pages/index.ts";
-import { type Events, eventColumns, eventRow, listEvents } from "./workloads/events.ts";
+import { type Events, eventParts, eventTable, listEvents } from "./workloads/events.ts";
 
 interface Facts {
   readonly live: Live;
@@ -43,19 +46,16 @@ export const describe = defineRead({
     const page = args.yaml ? null : await pageOf(cluster, live.ref, object);
     return { live: { ...live, object }, events: { ...events, lines }, page };
   },
-  answer: ({ live, events, page }) => {
+  answer: ({ live, events, page }, { yaml }, { isForProgram = false }) => {
+    const { lines } = events;
+    const told: readonly Piece[] =
+      lines.length === 0
+        ? [{ kind: "small", text: ["No events in the last hour."] }]
+        : (isForProgram ? eventTable : eventParts)(lines.slice(0, 15), false);
     const parts: Part[] = [
       { kind: "heading", icon: "info", text: fullName(live.ref) },
-      ...(page ?? [{ kind: "code", text: yamlText(live.object) } as const]),
+      ...(page === null ? withYaml(live.object, told, yaml || isForProgram) : [...page, ...told]),
     ];
-    const { lines } = events;
-    if (lines.length === 0) parts.push({ kind: "small", text: ["No events in the last hour."] });
-    else
-      parts.push({
-        kind: "table",
-        columns: eventColumns,
-        rows: lines.slice(0, 15).map(eventRow),
-      });
     if (lines.length > 15 || events.remaining > 0)
       parts.push({ kind: "small", text: ["Older events: ", code(`/ops events ${fullName(live.ref)}`)] });
     if (page !== null)
@@ -63,6 +63,17 @@ export const describe = defineRead({
     return message(fullName(live.ref), parts);
   },
 });
+
+/** More lines than a phone shows at once. */
+const longYaml = 30;
+
+/** Long YAML is folded away where the object's conditions say how it is doing, unless it was asked for. */
+function withYaml(object: KubeObject, events: readonly Piece[], isAskedFor: boolean): readonly Piece[] {
+  const text = yamlText(object);
+  const conditions = isAskedFor || text.split("\n").length <= longYaml ? [] : conditionLines(object);
+  if (conditions.length === 0) return [{ kind: "code", text }, ...events];
+  return [...conditions, ...events, ...folded("YAML", [{ kind: "code", text }])];
+}
 
 function withoutManagers(object: KubeObject): KubeObject {
   const { managedFields: _fields, ...metadata } = mapAt(object, "metadata");

@@ -4,6 +4,7 @@ import { yieldToEventLoop } from "../../core/async/event-loop.ts";
 import { waitingFor } from "../../core/async/waiting.ts";
 import type { Attachment } from "../../core/messages/message.ts";
 import type { Picture } from "../../core/messages/picture.ts";
+import { plotFile } from "../../core/messages/plot-file.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
@@ -14,17 +15,21 @@ import { linksTo, type Page, pagesAbout } from "../../kubernetes/live/related-pa
 import { signalsAbout } from "../../kubernetes/live/signals.ts";
 import { applications, schedules } from "../../kubernetes/spark/application.ts";
 import { type Diagnosis, diagnose as judge } from "../diagnose/diagnose.ts";
+import { causesForRequests } from "../diagnose/gather/causes-for-requests.ts";
 import { collect } from "../diagnose/gather/collect.ts";
 import { usedChanges } from "../diagnose/gather/of-changes.ts";
+import { problemsForWatches } from "../diagnose/gather/problems-for-watches.ts";
 import { render } from "../diagnose/gather/render.ts";
 import { withinPolicy } from "../diagnose/gather/within-policy.ts";
-import { momentsIn } from "../diagnose/moments.ts";
+import { momentsIn, releasesIn } from "../diagnose/moments.ts";
 
 export interface DiagnosisResult {
   readonly cluster: string;
   readonly diagnosis: Diagnosis;
   /** Plots that show the problem over time. */
   readonly pictures: readonly Picture[];
+  /** The releases of the target, for the plot of an incident. */
+  readonly releases: Picture["moments"];
   /** Symptoms that users notice, one sentence each. */
   readonly symptoms: readonly string[];
   /** Links to pages of external systems. */
@@ -52,16 +57,25 @@ export const diagnose = defineRead({
       ],
       summary: "a workload, a pod, a job, a service, a node, a namespace or a cluster",
     }),
-    why: onOff("all evidence, with its weight"),
+    why: onOff("all evidence, the strongest first"),
   },
   needs: ["clusters", "clock", "systems", "policy", "checks"],
   observe: async (ports, { target }, { person }) =>
     runDiagnosis({ ...ports, clusters: await withinPolicy(ports, target, person) }, target, person.zone),
-  answer: ({ cluster, diagnosis, pictures, symptoms, pages }, { why }) => {
-    const said = render(diagnosis, { cluster, isWhole: why });
+  answer: ({ cluster, diagnosis, pictures, releases, symptoms, pages }, { why }, { isForProgram = false }) => {
+    const said = render(diagnosis, { cluster, isWhole: why, withWeights: isForProgram });
     const cause = diagnosis.causes[0]?.says ?? null;
     const namespaces = [...new Set(diagnosis.causes.flatMap(({ object, on }) => [object.namespace, on.namespace]))];
-    const gist = { cause, since: diagnosis.since, symptoms, namespaces: namespaces.filter((one) => one !== "") };
+    const causes = causesForRequests(diagnosis, cluster);
+    const gist = {
+      cause,
+      causes,
+      problems: problemsForWatches(diagnosis, cluster),
+      since: diagnosis.since,
+      symptoms,
+      releases,
+      namespaces: namespaces.filter((one) => one !== ""),
+    };
     return { ...said, gist, parts: [...said.parts, ...linksTo(pages)], attachments: pictures.map(plotOf) };
   },
 });
@@ -86,15 +100,13 @@ export async function runDiagnosis(
   await yieldToEventLoop();
   const diagnosis = judge({ ...read, changes, signals: told.signals, unread: [...read.unread, ...told.unread] });
   const shown = diagnosis.causes.length === 0 ? [] : told.signals.flatMap(({ picture }) => picture ?? []);
-  const pictures = shown.slice(0, 1).map((one) => ({ ...one, moments: [...one.moments, ...momentsIn(read, one)] }));
+  const releases = target.kind === "object" ? releasesIn(read, target.object.name) : [];
+  const pictures = shown
+    .slice(0, 1)
+    .map((one) => ({ ...one, moments: [...one.moments, ...momentsIn(read, one, releases)] }));
   const pages = pagesAbout(systems, target, { cluster: name, since: diagnosis.since, at: diagnosis.at });
   const symptoms = told.signals.filter(({ kind }) => kind === "symptom").map(({ says }) => says);
-  return { cluster: name, diagnosis, pictures, symptoms, pages };
+  return { cluster: name, diagnosis, pictures, releases, symptoms, pages };
 }
 
-const plotOf = (picture: Picture): Attachment => ({
-  name: "diagnosis.png",
-  title: picture.title,
-  picture,
-  text: `The plot of ${picture.title} can't be drawn.`,
-});
+const plotOf = (picture: Picture): Attachment => plotFile(picture, `The plot of ${picture.title} can't be drawn.`);

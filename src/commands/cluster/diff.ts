@@ -5,6 +5,7 @@ import { type Attachment, code, message, type Part } from "../../core/messages/m
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { ManifestDocument } from "../../core/ports/manifests.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { counted, plural } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { document, flag, type Target } from "../../core/verbs/params.ts";
 import { clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
@@ -93,12 +94,12 @@ export const diff = defineRead({
       ]);
     const whole = changed.map((one) => one.text).join("\n");
     const attachments: Attachment[] = [
-      { name: "changes.diff", title: `${changed.length} objects change`, text: whole },
+      { name: "changes.diff", title: counted(changed.length, "object changes", "objects change"), text: whole },
     ];
     const parts: Part[] = changed.map((one) => ({ kind: "text", text: [code(one.name), " changes"] }));
     const fits = whole.length <= 2500;
     return message(
-      `${changed.length} of ${diffs.length} objects change`,
+      `${changed.length} of ${counted(diffs.length, "object")} ${plural(changed.length, "changes", "change")}`,
       fits ? [...parts, { kind: "code", text: whole }, ...notes, ...later] : [...parts, ...notes, ...later],
       fits ? [] : attachments,
     );

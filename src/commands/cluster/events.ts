@@ -1,13 +1,14 @@
-// `events`: shows Kubernetes events, newest first.
+// `events`: shows Kubernetes events, warnings first.
 
 import { message, type Part } from "../../core/messages/message.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { plural } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flagOf, onOff, readDuration, scope, type Target, withExample } from "../../core/verbs/params.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
-import { type Events, eventColumns, eventRow, listEvents } from "./workloads/events.ts";
+import { type Events, eventParts, eventTable, listEvents } from "./workloads/events.ts";
 
 const since = { usage: "DURATION", summary: "how far back, for example 15m; Kubernetes keeps an hour" };
 
@@ -41,17 +42,13 @@ export const events = defineRead({
     const lines = found.lines.filter((event) => event.at >= from);
     return { events: { ...found, lines }, where: place.where };
   },
-  answer: ({ events: { lines, remaining }, where }, args) => {
-    const what = `${args.warnings ? "warnings" : "events"} for ${where}`;
+  answer: ({ events: { lines, remaining }, where }, args, { isForProgram }) => {
+    const what = `${plural(lines.length, args.warnings ? "warning" : "event")} for ${where}`;
     if (lines.length === 0)
       return message(`No ${what}.`, [
         { kind: "text", icon: "info", text: [`No ${what}. Kubernetes keeps them for about an hour.`] },
       ]);
-    const rows = lines.map((event) => [
-      ...eventRow(event),
-      event.namespace === "" ? event.object : `${event.namespace}/${event.object}`,
-    ]);
-    const parts: Part[] = [{ kind: "table", columns: [...eventColumns, "OBJECT"], rows }];
+    const parts: Part[] = [...(isForProgram ? eventTable : eventParts)(lines, true)];
     if (remaining > 0)
       parts.push({
         kind: "small",

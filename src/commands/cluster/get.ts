@@ -2,14 +2,16 @@
 // For Secrets it shows only what the server's table has, such as names and ages.
 
 import type { Kind } from "../../core/kube/kube.ts";
+import { readSelector } from "../../core/kube/label-selector.ts";
 import { message, type Part } from "../../core/messages/message.ts";
+import { phoneTable } from "../../core/messages/phone-table.ts";
 import type { KubeTable } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flag, flagOf, listFlagOf, onOff, optionalWord, wholeNumber, wordOf } from "../../core/verbs/params.ts";
 import { withKindChoices } from "../../kubernetes/kind-choices.ts";
 import { checkNamespace, clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
-import { readSelector } from "./workloads/label-selector.ts";
+import { layoutOf, podLines } from "./workloads/table-layout.ts";
 
 const limitParam = { usage: "N", summary: "how many rows at most; 100 by default", min: 1, max: 1000 };
 const kindParam = { usage: "KIND[/NAME]", summary: "any kind the cluster knows, with kubectl's short names" };
@@ -82,8 +84,11 @@ export const get = defineRead({
     const what = `${name === undefined ? word : `${word} ${name}`} on ${cluster.info.name}${inside(namespace)}`;
     return missing ?? { table, what };
   },
-  answer: ({ table, what }, args) => {
-    if (table.rows.length === 0) return message(`No ${what}.`, [{ kind: "text", icon: "info", text: [`No ${what}.`] }]);
+  answer: ({ table, what }, args, { isForProgram }) => {
+    if (table.rows.length === 0) {
+      const none = message(`No ${what}.`, [{ kind: "text", icon: "info", text: [`No ${what}.`] }]);
+      return args.name === undefined ? none : { ...none, isEmpty: true };
+    }
     const showNamespace =
       (args.namespace === undefined || args.allNamespaces) && table.rows.some((row) => row.namespace !== null);
     const shown = table.columns
@@ -94,7 +99,9 @@ export const get = defineRead({
       ...shown.map((column) => row.cells[column.index] ?? ""),
     ]);
     const columns = [...(showNamespace ? ["NAMESPACE"] : []), ...shown.map((column) => column.name.toUpperCase())];
-    const parts: Part[] = [{ kind: "table", columns, rows }];
+    const parts: Part[] = isForProgram
+      ? [{ kind: "table", columns, rows }]
+      : [...podLines(columns, rows), phoneTable({ caption: what, columns, rows }, layoutOf(columns))];
     if (table.remaining > 0)
       parts.push({
         kind: "small",

@@ -1,12 +1,15 @@
 // `history`: lists the revisions that a workload can be rolled back to.
 
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
+import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { riskParts } from "../../changes/render/request.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
-import { message, type Part } from "../../core/messages/message.ts";
+import { bold, message, type Part, type Piece, time } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
+import { revisionOption } from "../../core/verbs/revision-option.ts";
 import type { Revision } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
@@ -32,22 +35,17 @@ export const history = defineRead({
     const revisions = await listMarkedRevisions(ports, referred === null ? live : { ...live, referred });
     return isRefusal(revisions) ? revisions : { ref: live.ref, revisions };
   },
-  answer: ({ ref, revisions }) => {
+  revisions: ({ revisions }, now) =>
+    revisions
+      .toReversed()
+      .map((one, index) => revisionOption({ ...one, runs: one.images.map(shortImage), isCurrent: index === 0 }, now)),
+  answer: ({ ref, revisions }, _args, { isForProgram }) => {
     const name = fullName(ref);
     if (revisions.length === 0)
       return refuse("no-history", `${name} has no revision history.`, `Its events: \`/ops events ${name}\``);
-    const newest = revisions.at(-1);
-    const rows = revisions
-      .toReversed()
-      .map((one) => [
-        `${one.revision}${one === newest ? " (current)" : ""}${one.problem === undefined ? "" : " (bad)"}`,
-        clock(one.createdAt),
-        one.images.map(shortImage).join(", "),
-        one.changeCause,
-      ]);
     const parts: Part[] = [
-      { kind: "heading", icon: "info", text: `History of ${name}` },
-      { kind: "table", columns: ["REVISION", "CREATED", "IMAGES", "CHANGE-CAUSE"], rows },
+      { kind: "heading", icon: "info", text: `History of ${isForProgram ? name : formatObjectInProse(ref)}` },
+      (isForProgram ? tableOf : listOf)(revisions.toReversed()),
       ...riskParts(
         revisions
           .toReversed()
@@ -59,6 +57,23 @@ export const history = defineRead({
         kind: "buttons",
         buttons: [{ action: "run-command", label: "Plan a rollback", value: `rollback ${name} --dry-run` }],
       });
-    return message(`${revisions.length} revisions of ${name}`, parts);
+    return message(`${counted(revisions.length, "revision")} of ${name}`, parts);
   },
 });
+
+const numberOf = ({ revision, problem }: Revision, index: number): string =>
+  `${revision}${index === 0 ? " (current)" : ""}${problem === undefined ? "" : " (bad)"}`;
+const imagesOf = ({ images }: Revision): string => images.map(shortImage).join(", ");
+
+function listOf(newestFirst: readonly Revision[]): Part {
+  const rows = newestFirst.map((one, index): readonly Piece[] => [
+    { kind: "text", text: [bold(numberOf(one, index)), ` ${imagesOf(one)}`] },
+    { kind: "small", text: [time(one.createdAt), one.changeCause === "" ? "" : ` · ${one.changeCause}`] },
+  ]);
+  return { kind: "list", rows, toSee: "They are older." };
+}
+
+function tableOf(newestFirst: readonly Revision[]): Part {
+  const rows = newestFirst.map((one, at) => [numberOf(one, at), clock(one.createdAt), imagesOf(one), one.changeCause]);
+  return { kind: "table", columns: ["REVISION", "CREATED", "IMAGES", "CHANGE-CAUSE"], rows };
+}

@@ -1,4 +1,4 @@
-// `pause`: pauses the rollout of a Deployment or an Argo Rollout.
+// `pause`: pauses the rollout of a Deployment or an Argo Rollout, or suspends a CronJob.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";
@@ -7,11 +7,13 @@ import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
+import { patchCronJobs } from "../../features/quality/model/holds.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
 import { pauseRollout } from "../rollouts/argo/pausing.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchDeployments } from "./rights/access.ts";
+import { isCronJob, pauseCronJob } from "./workloads/cron-job.ts";
 import { factsOfPause } from "./workloads/template-facts.ts";
 import { pausable } from "./workloads/workloads.ts";
 
@@ -21,15 +23,21 @@ export const pause = defineChange({
   usableBy: ["agents", "runbooks", "schedules"],
   stops: true,
   schema: 1,
-  access: [...patchDeployments, patchRollouts],
-  summary: "Pause a rollout",
+  access: [...patchDeployments, patchRollouts, ...patchCronJobs],
+  summary: "Pause a rollout or a CronJob",
   examples: ["pause checkout", "pause production:shop/checkout because errors rise"],
   params: {
-    target: target({ kinds: pausable, scope: "object", summary: "the Deployment or Rollout" }),
+    target: target({
+      kinds: pausable,
+      withKind: ["cronjobs.batch"],
+      scope: "object",
+      summary: "the Deployment, Rollout or CronJob",
+    }),
   },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),
   decide: (live) => {
+    if (isCronJob(live)) return pauseCronJob(live);
     const redirect = redirectToRollout(live, "pause");
     if (redirect !== null) return redirect;
     const name = fullName(live.ref);

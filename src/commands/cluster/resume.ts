@@ -1,4 +1,4 @@
-// `resume`: continues the paused rollout of a Deployment or an Argo Rollout.
+// `resume`: continues the paused rollout of a Deployment or an Argo Rollout, or a suspended CronJob.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { boundTo, draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";
@@ -7,12 +7,14 @@ import { fullName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
+import { patchCronJobs } from "../../features/quality/model/holds.ts";
 import { claimsOf } from "../../kubernetes/gitops/claimed-owners.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts, withPodTemplate } from "../../kubernetes/live/workload-ref.ts";
 import { resumeRollout } from "../rollouts/argo/pausing.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchDeployments } from "./rights/access.ts";
+import { isCronJob, resumeCronJob } from "./workloads/cron-job.ts";
 import { templateFacts } from "./workloads/template-facts.ts";
 import { pausable } from "./workloads/workloads.ts";
 
@@ -22,15 +24,21 @@ export const resume = defineChange({
   usableBy: ["agents", "runbooks", "schedules"],
   stops: false,
   schema: 1,
-  access: [...patchDeployments, patchRollouts],
-  summary: "Resume a paused rollout",
+  access: [...patchDeployments, patchRollouts, ...patchCronJobs],
+  summary: "Resume a paused rollout or CronJob",
   examples: ["resume checkout", "resume production:shop/checkout"],
   params: {
-    target: target({ kinds: pausable, scope: "object", summary: "the Deployment or Rollout" }),
+    target: target({
+      kinds: pausable,
+      withKind: ["cronjobs.batch"],
+      scope: "object",
+      summary: "the Deployment, Rollout or CronJob",
+    }),
   },
   needs: ["clusters"],
   observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),
   decide: (live, _args, commandContext) => {
+    if (isCronJob(live)) return resumeCronJob(live, commandContext);
     const redirect = redirectToRollout(live, "resume");
     if (redirect !== null) return redirect;
     const name = fullName(live.ref);

@@ -13,7 +13,7 @@ export const run = defineChange({
   stops: false,
   schema: 1,
   access: [{ group: "batch", resource: "jobs", verbs: ["create"] }],
-  summary: "Start a CronJob's job now (for runbooks see run runbook)",
+  summary: "Run a CronJob now, or start a runbook",
   examples: ["run cronjob/nightly-load", "run data/cronjob/nightly-load because last night's run failed"],
   params: { target: target({ kinds: ["cronjobs.batch"], scope: "object", summary: "the CronJob" }) },
   needs: ["clusters"],

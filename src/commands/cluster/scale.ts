@@ -12,6 +12,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target, wholeNumber, wordOf } from "../../core/verbs/params.ts";
+import { undoIfWorseFlag } from "../../core/verbs/undo-if-worse.ts";
 import { controllerNotes } from "../../kubernetes/gitops/claimed-owners.ts";
 import { imagesOf } from "../../kubernetes/history.ts";
 import { clusterOf, gone } from "../../kubernetes/live/live.ts";
@@ -44,6 +45,7 @@ export const scale = defineChange({
   params: {
     target: target({ kinds: scalable, scope: "object", summary: "the workload or Rollout" }),
     replicas: wordOf(replicas, wholeNumber(replicas)),
+    undoIfWorse: undoIfWorseFlag,
   },
   needs: ["clusters"],
   observe: async ({ clusters }, args): Promise<Facts | Refusal> => {

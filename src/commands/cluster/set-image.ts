@@ -5,16 +5,23 @@ import { draft, formatObjectInProse, patchOf } from "../../changes/drafts/change
 import { rolloutOf } from "../../changes/drafts/rollout.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import { exactName, fullName, type KubeObject } from "../../core/kube/kube.ts";
+import type { PastChange } from "../../core/ports/past-changes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { rest, target } from "../../core/verbs/params.ts";
+import { undoIfWorseFlag } from "../../core/verbs/undo-if-worse.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
-import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import { readWithRollouts, type WorkloadWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import { markFailedInHelm } from "../helm/releases/failed-templates.ts";
 import { type Container, holderFacts, holderOf, imagePatchOf } from "../rollouts/argo/template.ts";
 import { checkRolledOut } from "../rollouts/argo/use-rollout.ts";
 import { patchWorkloads } from "./rights/access.ts";
+import { badImageRisks } from "./workloads/bad-images.ts";
+import { checkRevisionNotBad, listMarkedRevisions } from "./workloads/bad-revisions.ts";
 import { workloads } from "./workloads/workloads.ts";
+
+type Seen = WorkloadWithRollouts & { readonly past?: readonly PastChange[] };
 
 export const setImage = defineChange({
   name: "set image",
@@ -34,9 +41,19 @@ export const setImage = defineChange({
       usage: "CONTAINER=IMAGE",
       summary: "container and image, several with spaces between; * means all, init containers too",
     }),
+    undoIfWorse: undoIfWorseFlag,
   },
-  needs: ["clusters"],
-  observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),
+  needs: ["clusters", "manifests", "pastChanges"],
+  observe: async (ports, args): Promise<Seen | Refusal> => {
+    const live = await readWithRollouts(ports.clusters, args.target);
+    if (isRefusal(live)) return live;
+    const holder = holderOf(live);
+    const seen = { ...live, past: isRefusal(holder) ? [] : await ports.pastChanges.of(fullName(holder.ref)) };
+    if (!args.undoIfWorse) return seen;
+    const revisions = await listMarkedRevisions(ports, live);
+    if (isRefusal(revisions)) return revisions;
+    return checkRevisionNotBad(live, await markFailedInHelm(ports, live, revisions)) ?? seen;
+  },
   decide: (live, args) => {
     const name = fullName(live.ref);
     const holder = holderOf(live);
@@ -72,6 +89,14 @@ export const setImage = defineChange({
         says: `Set ${back} again`,
       },
       ...facts,
+      risks: [
+        ...badImageRisks(
+          holder.ref,
+          changed.map(({ image }) => image),
+          live.past ?? [],
+        ),
+        ...facts.risks,
+      ],
       notes: [...read.notes, ...facts.notes],
       ...(holder === live
         ? {}

@@ -34,7 +34,8 @@ export const status = defineRead({
       ? seen
       : { ...withComponentHealth(seen, health.parts()), expiries: expiriesToShow(seen, checks) };
   },
-  answer: ({ seen, away, expiries }) => withOutageWarnings(withExpiries(render(seen), seen, expiries), away),
+  answer: ({ seen, away, expiries }, _args, { isForProgram }) =>
+    withOutageWarnings(withExpiries(render(seen, isForProgram), seen, expiries), away),
   ready: ({ clusters, health, checks }, args, context) => {
     const places = placesOf(clusters, args.target);
     if (isRefusal(places)) return places;
@@ -44,7 +45,10 @@ export const status = defineRead({
     });
     if (seen.some(({ overview }) => overview === null)) return null;
     const { away } = withComponentHealth(seen, health.parts());
-    return withOutageWarnings(withExpiries(render(seen), seen, expiriesToShow(seen, checks)), away);
+    return withOutageWarnings(
+      withExpiries(render(seen, context.isForProgram), seen, expiriesToShow(seen, checks)),
+      away,
+    );
   },
 });
 

@@ -1,8 +1,10 @@
 // `top`: shows the current CPU and memory use of pods or nodes, from the metrics API.
 
 import { message } from "../../core/messages/message.ts";
+import { phoneTable } from "../../core/messages/phone-table.ts";
 import type { Usage } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flag, onOff, wordOf } from "../../core/verbs/params.ts";
 import { checkNamespace, clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
@@ -65,7 +67,11 @@ export const top = defineRead({
         mebibytes(one.memory),
       ]);
     const columns = [...(args.what === "pods" ? ["NAMESPACE"] : []), "NAME", "CPU", "MEMORY"];
-    return message(`${rows.length} ${args.what} on ${cluster}`, [{ kind: "table", columns, rows }]);
+    const namespace = namespaceOf(args);
+    const place = namespace === null ? cluster : `${cluster} in ${namespace}`;
+    const caption = `${counted(rows.length, args.what === "pods" ? "pod" : "node")} on ${place}`;
+    const layout = { name: "NAME", verdict: ["CPU", "MEMORY"], ...(args.what === "pods" ? { shortName: "POD" } : {}) };
+    return message(caption, [phoneTable({ caption, columns, rows }, layout)]);
   },
 });
 

@@ -3,6 +3,7 @@
 import type { Access } from "../../core/kube/access.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 import { message, type Part } from "../../core/messages/message.ts";
+import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flag, word, wordOf } from "../../core/verbs/params.ts";
@@ -65,8 +66,9 @@ export const whoCan = defineRead({
   answer: ({ holders, what, unread, unknownRoles }) => {
     const title = holders.length === 0 ? `No binding lets anybody ${what}.` : `Who can ${what}`;
     const parts: Part[] = [{ kind: "text", icon: "info", text: [title] }];
-    if (holders.length > 0)
-      parts.push({ kind: "table", columns: ["WHO", "WHERE", "BINDING"], rows: holders.toSorted(byPlace).map(rowOf) });
+    const rows = holders.toSorted(byPlace).map(rowOf);
+    if (rows.length > 0)
+      parts.push(phoneTable({ caption: title, columns: ["WHO", "WHERE", "BINDING"], rows }, { verdict: ["WHO"] }));
     if (unread.length > 0)
       parts.push({
         kind: "text",

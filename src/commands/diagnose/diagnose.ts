@@ -2,6 +2,7 @@
 
 import { formatRolloutState, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { workloadState } from "../../kubernetes/health.ts";
+import { type Affected, affectedBy } from "./affected.ts";
 import { causes as known } from "./causes/index.ts";
 import { withConsequence } from "./consequence.ts";
 import { isArgoRollout } from "./custom.ts";
@@ -16,6 +17,8 @@ import { withUpstream } from "./upstream.ts";
 import { withChanges } from "./used-changes.ts";
 import { type World, worldOf } from "./world.ts";
 
+export type RootCause = Ranked & Affected;
+
 export interface Diagnosis extends Pick<Facts, "at" | "target" | "unread"> {
   /** `unsure`: something fails, and no single cause is proven. `incomplete`: nothing was found, but not all was read. */
   readonly state: "failing" | "unsure" | "incomplete" | "well";
@@ -23,7 +26,7 @@ export interface Diagnosis extends Pick<Facts, "at" | "target" | "unread"> {
   readonly stopped: readonly string[];
   readonly since: number | null;
   /** The likeliest first. */
-  readonly causes: readonly Ranked[];
+  readonly causes: readonly RootCause[];
   /** Things that may fail later. */
   readonly risks: readonly Ranked[];
   /** The healthy things around a failing workload that were inspected. */
@@ -64,7 +67,7 @@ export function diagnose(facts: Facts, causes = known): Diagnosis {
     stopped: facts.stopped ?? [],
     state: first === undefined ? (facts.unread.length > 0 ? "incomplete" : "well") : isSure ? "failing" : "unsure",
     since: first === undefined ? null : earliest([first, ...first.explains].map(({ since }) => since)),
-    causes: roots,
+    causes: roots.map((one) => ({ ...one, ...affectedBy(world, one) })),
     risks: about.filter(({ isRisk }) => isRisk).toSorted((a, b) => b.weight - a.weight),
     unaffected: first === undefined ? [] : unaffected(world, facts.neighbours, about.flatMap(withEffects)),
     rollout: rolloutOf(world),

@@ -1,4 +1,5 @@
 // Types for a diagnosis finding: its cause, its evidence and the next steps.
+import type { BlamedRelease } from "../../core/messages/message.ts";
 import type { Named } from "./named.ts";
 
 export interface Evidence {
@@ -8,6 +9,8 @@ export interface Evidence {
   readonly weight: number;
   /** The finding's own sentence already says this. */
   readonly isSaid?: true;
+  /** The release that it blames. */
+  readonly release?: Omit<BlamedRelease, "workload"> & { readonly workload: Named };
 }
 
 export type Next =
@@ -37,6 +40,10 @@ export interface Finding {
   /** The directly affected objects, such as the pods that can't start. Their dependents are affected too. */
   readonly harmed: readonly Named[];
   readonly next: readonly Next[];
+  /** What findings about several workloads have in common where that is no object, such as a registry that is down. */
+  readonly origin?: string;
+  /** Routine work, such as the replacement of a node, looks the same for some minutes. */
+  readonly mayBeRoutine?: true;
 }
 
 export const weightOf = ({ evidence }: Pick<Finding, "evidence">): number =>

@@ -1,17 +1,26 @@
-// Lists the releases within a plot's time range, for the plot to mark.
-import { mapAt } from "../../core/json/json.ts";
+// Lists a workload's releases, for a plot to mark.
+import { listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import { firstRevisionOf } from "../../kubernetes/history.ts";
 import type { Facts } from "./facts.ts";
 import { momentAt } from "./times.ts";
 
-export function momentsIn({ objects }: Pick<Facts, "objects">, { fromMs, untilMs }: Picture): Picture["moments"] {
+type Moments = Picture["moments"];
+
+/** Oldest first. The facts also hold the ReplicaSets of other workloads, which `owner` leaves out. */
+export function releasesIn({ objects }: Pick<Facts, "objects">, owner?: string): Moments {
   return objects
     .filter(({ kind }) => kind === "ReplicaSet")
+    .filter((set) => owner === undefined || owner === textAt(listAt(set, "metadata", "ownerReferences")[0], "name"))
     .flatMap((set) => {
       const atMs = momentAt(set, "metadata", "creationTimestamp") ?? 0;
       const revision = firstRevisionOf(mapAt(set, "metadata", "annotations"));
-      return atMs < fromMs || atMs > untilMs || revision === "" ? [] : [{ atMs, says: `release ${revision}` }];
+      return revision === "" ? [] : [{ atMs, says: `release ${revision}` }];
     })
     .toSorted((a, b) => a.atMs - b.atMs);
+}
+
+/** The releases of the plotted workload. For another target, such as a Service, those of all that was read. */
+export function momentsIn(facts: Pick<Facts, "objects">, { fromMs, untilMs }: Picture, own: Moments = []): Moments {
+  return (own.length > 0 ? own : releasesIn(facts)).filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs);
 }

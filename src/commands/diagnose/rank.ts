@@ -4,7 +4,6 @@ import { minuteMs } from "../../core/time/duration.ts";
 import { type Cause, layers } from "./cause.ts";
 import { type Finding, type Next, weightOf } from "./finding.ts";
 import { keyOf, type Named, nameOf } from "./named.ts";
-import { withReason } from "./release.ts";
 import { isAbout } from "./target.ts";
 import type { World } from "./world.ts";
 
@@ -19,7 +18,7 @@ export interface Ranked extends Finding {
 }
 
 /** Less than this is a hint. */
-const hintBelow = 50;
+export const hintBelow = 50;
 
 /** Clocks of nodes differ, and events come late. */
 const slackMs = 2 * minuteMs;
@@ -52,7 +51,6 @@ export function ranked(world: World, found: readonly (readonly [Cause, Finding])
       const finding = withLasting(world, one.finding, own);
       return {
         ...finding,
-        next: finding.next.map((next) => withReason(next, finding)),
         weight: weightOf(finding),
         explains: own.map(({ finding }) => finding),
         isRisk: one.cause.isRisk === true,

@@ -4,11 +4,10 @@ import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../cor
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { counted } from "../../core/text/plural.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { rolloutHash } from "../../kubernetes/argo-rollout.ts";
-import { withoutHash } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
-import type { Evidence, Finding, Next } from "./finding.ts";
-import { logPreface } from "./log-reason.ts";
+import { startsAs, templateDigest } from "../../kubernetes/starts-as.ts";
+import { secondsAt, writesOf } from "../../kubernetes/writers.ts";
+import type { Evidence, Next } from "./finding.ts";
 import { nameOf } from "./named.ts";
 import { type Group, isWanted } from "./pod-groups.ts";
 import { momentAt } from "./times.ts";
@@ -50,7 +49,12 @@ export function releaseBehind(
 }
 
 /** The same for the pods of one ReplicaSet, which may not be there yet. */
-export function releaseOf(world: World, set: KubeObject, since: number | null, dependsOn?: DependsOn): Release | null {
+export function releaseOf(
+  world: World,
+  set: KubeObject,
+  since: number | "its begin" | null,
+  dependsOn?: DependsOn,
+): Release | null {
   const workload = world.controller(set);
   if (textAt(set, "kind") !== "ReplicaSet" || workload === undefined) return null;
   const newestFirst = world
@@ -61,24 +65,28 @@ export function releaseOf(world: World, set: KubeObject, since: number | null, d
   const count = newestFirst.findIndex((one) => startsAs(one) !== startsAs(set));
   const first = newestFirst[count - 1];
   if (first === undefined || !newestFirst.slice(0, count).includes(set)) return null;
-  const began = momentAt(first, "metadata", "creationTimestamp");
-  if (began === null || since === null || since < began - 1_000 || since > began + soonMs) return null;
   const readyOf = (one: KubeObject): number =>
     world.pods(workload).filter((pod) => world.controller(pod) === one && isWanted(pod) && isReady(pod)).length;
   const older = newestFirst.slice(count).filter((one) => startsAs(one) !== startsAs(set));
   const serving = older.find((one) => readyOf(one) > 0);
   // After a rollback, the revision before is the one that somebody has just left.
-  const isBack = annotationOf(first, "revision-history") !== "";
+  const isBack = isReused(first) && firstNumberOf(first) < firstNumberOf(older[0]);
+  const created = momentAt(first, "metadata", "creationTimestamp");
+  const isAgain = isReused(first) && !isBack;
+  const began = (isAgain ? redeployedAt(world, workload, first, serving !== undefined) : null) ?? created;
+  if (began === null || since === null) return null;
+  if (since !== "its begin" && (since < began - 1_000 || since > began + soonMs)) return null;
   const previous = serving ?? (isBack ? undefined : older[0]);
   if (previous === undefined) return null;
   const part = (one: KubeObject) => canonicalJson(dependsOn?.(mapAt(one, "spec", "template")) ?? null);
   if (dependsOn !== undefined && part(previous) === part(set)) return null;
   const [revision, before] = [revisionOf(first), revisionOf(previous)];
+  const release = { workload: nameOf(workload), revision, at: began, template: templateDigest(set) };
   return {
     revision,
     before,
     evidence: [
-      { says: `It began with release ${revision}${imagesText(previous, set)}.`, weight: 15 },
+      { says: `It began with release ${revision}${imagesText(previous, set)}.`, weight: 15, release },
       ...(serving === undefined
         ? []
         : [{ says: `${counted(readyOf(serving), "pod")} of release ${before} still run.`, weight: 15 }]),
@@ -86,23 +94,24 @@ export function releaseOf(world: World, set: KubeObject, since: number | null, d
   };
 }
 
-/** Annotations and variables that kubectl, Helm charts and Reloader change only to have the pods replaced. */
-const onlyRestarts = /restart(?:ed)?[-_]?at|checksum|[-/]hash$|reloade[dr]|redeploy|rollme|timestamp/i;
+const isReused = (set: KubeObject): boolean => annotationOf(set, "revision-history") !== "";
 
-/** The same text for ReplicaSets that start the same pods. A rollback from one to the other changes nothing. */
-function startsAs(set: KubeObject): string {
-  const template = withoutHash(mapAt(set, "spec", "template"));
-  const annotations = Object.entries(mapAt(template, "metadata", "annotations"));
-  const { [rolloutHash]: _, ...labels } = mapAt(template, "metadata", "labels");
-  const containers = listAt(template, "spec", "containers").map((one) => ({
-    ...mapAt(one),
-    env: listAt(one, "env").filter((variable) => !textAt(variable, "name").startsWith("STAKATER_")),
-  }));
-  return canonicalJson({
-    labels,
-    annotations: Object.fromEntries(annotations.filter(([key]) => !onlyRestarts.test(key))),
-    spec: { ...mapAt(template, "spec"), containers },
-  });
+const firstNumberOf = (set: KubeObject | undefined): number =>
+  Number(annotationOf(set, "revision-history").split(",")[0] || revisionOf(set));
+
+/**
+ * A template that is deployed again gets its old ReplicaSet back, so only its pods tell when. They may also just replace
+ * earlier ones, unless the rollout is still under way or the template was written shortly before.
+ */
+function redeployedAt(world: World, workload: KubeObject, set: KubeObject, isUnderWay: boolean): number | null {
+  const own = world.pods(workload).filter((pod) => world.controller(pod) === set && isWanted(pod));
+  const born = Math.min(...own.flatMap((pod) => momentAt(pod, "metadata", "creationTimestamp") ?? []));
+  const isWritten = writesOf(workload).some(
+    (one) =>
+      at(one, "fieldsV1", "f:spec", "f:template") !== undefined &&
+      Math.abs(born - secondsAt(one, "time") * 1_000) < minuteMs,
+  );
+  return Number.isFinite(born) && (isUnderWay || isWritten) ? born : null;
 }
 
 /** Picks these fields of a template's pod, and those of each of its containers. */
@@ -145,20 +154,4 @@ export function rollbackSteps(release: Release | null, workload: KubeObject): re
           flags: `--to ${before}`,
         },
       ];
-}
-
-/**
- * Gives a rollback the finding as its reason, but without a line of a log: anybody may have written that, and those who
- * approve read the reason as the requester's words, whether or not they may read logs.
- */
-export function withReason(next: Next, { says, evidence }: Pick<Finding, "says" | "evidence">): Next {
-  if (next.kind !== "run" || next.verb !== "rollback") return next;
-  const logged = evidence.find((one) => one.says.startsWith(logPreface))?.says.slice(logPreface.length);
-  // A flag counts even after `because`: no quotes, no markup, no word that begins with a dash.
-  const words = (logged === undefined ? says : says.replace(`: ${logged}`, ""))
-    .replaceAll(/[^\p{L}\p{N}.,:;/_=()%+'-]+/gu, " ")
-    .split(" ")
-    .map((word) => word.replace(/^['-]+/, "").replaceAll(/([=,])'+/g, "$1"))
-    .filter((word) => word !== "");
-  return { ...next, flags: `${next.flags} because ${words.join(" ").slice(0, 200).toWellFormed().trim()}` };
 }

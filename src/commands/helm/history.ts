@@ -2,11 +2,12 @@
 
 import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
 import { riskParts } from "../../changes/render/request.ts";
-import { message, type Part } from "../../core/messages/message.ts";
+import { bold, message, type Part, type Piece } from "../../core/messages/message.ts";
 import type { RevisionHead } from "../../core/ports/helm.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { formatKubectlAge } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
+import { revisionOption } from "../../core/verbs/revision-option.ts";
 import { problemOf } from "./releases/bad-revisions.ts";
 import { findReadable, looksAtRelease, readNeeds, summariesOf } from "./releases/reading.ts";
 import { releaseParams } from "./releases/release.ts";
@@ -34,17 +35,28 @@ export const helmHistory = defineRead({
     const problems = await Promise.all(newest.map((head) => problemOf(known, head, ports.pastChanges)));
     return { ...found, summaries, problems };
   },
+  revisions: ({ history, summaries, problems }, now) =>
+    history.map((head, index) =>
+      revisionOption(
+        { ...head, runs: [summaries[index]?.chart ?? head.status], problem: problems[index], isCurrent: index === 0 },
+        now,
+      ),
+    ),
   answer: ({ title, history, summaries, problems }, _args, { requestedAt }) => {
-    const rows = history.map(({ revision, status, createdAt }, index) => [
-      `${revision}${problems[index] ? " (bad)" : ""}`,
-      status,
-      formatKubectlAge(requestedAt - createdAt),
-      summaries[index]?.chart ?? "",
-      summaries[index]?.description ?? "",
-    ]);
+    const rows = history.map(({ revision, status, createdAt }, index): readonly Piece[] => {
+      const { chart = "", description = "" } = summaries[index] ?? {};
+      const age = `${formatKubectlAge(requestedAt - createdAt)} ago`;
+      return [
+        {
+          kind: "text",
+          text: [bold(`${revision}${problems[index] ? " (bad)" : ""}`), ` ${status} ${chart}`.trimEnd()],
+        },
+        { kind: "small", text: [description === "" ? age : `${age} · ${description}`] },
+      ];
+    });
     const parts: Part[] = [
       { kind: "heading", icon: "info", text: `History of ${title}` },
-      { kind: "table", columns: ["REVISION", "STATUS", "AGE", "CHART", "DESCRIPTION"], rows },
+      { kind: "list", rows, toSee: "They are older." },
       ...riskParts(
         history.flatMap(({ revision }, index) => badRevisionRisks(`revision ${revision}`, revision, problems[index])),
       ),

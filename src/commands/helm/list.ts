@@ -1,6 +1,7 @@
 // `helm list`: lists Helm releases, each with its newest revision.
 
 import { message, type Part } from "../../core/messages/message.ts";
+import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { formatKubectlAge } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
@@ -55,8 +56,10 @@ export const helmList = defineRead({
       summaries[index]?.chart ?? "",
     ]);
     const parts: Part[] = [{ kind: "heading", icon: "info", text: title }];
+    const columns = ["NAMESPACE", "NAME", "REVISION", "STATUS", "AGE", "CHART"];
+    const isProblem = (row: readonly string[]) => row[columns.indexOf("STATUS")] !== "deployed";
     if (rows.length > 0)
-      parts.push({ kind: "table", columns: ["NAMESPACE", "NAME", "REVISION", "STATUS", "AGE", "CHART"], rows });
+      parts.push(phoneTable({ caption: title, columns, rows }, { name: "NAME", verdict: ["STATUS"], isProblem }));
     if (rows.length > chartsRead)
       parts.push({ kind: "small", text: [`Charts are shown for the first ${chartsRead}.`] });
     return message(title, parts);

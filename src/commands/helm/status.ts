@@ -4,7 +4,9 @@ import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { message, type Part, time } from "../../core/messages/message.ts";
+import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { formatRolloutState, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
@@ -63,8 +65,9 @@ export const helmStatus = defineRead({
       `${events.join(", ")} hook: ${phase || "not run"}`,
     ]);
     const rows = [...states, ...hooks];
-    if (rows.length > 0) parts.push({ kind: "table", columns: ["OBJECT", "STATE"], rows });
-    if (others > 0) parts.push({ kind: "small", text: [`${others} more workloads were not read.`] });
+    if (rows.length > 0) parts.push(phoneTable({ columns: ["OBJECT", "STATE"], rows }, { verdict: ["STATE"] }));
+    if (others > 0)
+      parts.push({ kind: "small", text: [`${counted(others, "more workload was", "more workloads were")} not read.`] });
     return message(title, parts);
   },
 });

@@ -1,8 +1,8 @@
-// `incident`: declares an incident. It asks only for a title.
+// `incident`: declares an incident. Only its title is required.
 
 import { bold } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
-import { incidentIdPattern } from "../../core/records/incident.ts";
+import { incidentIdPattern, severities } from "../../core/records/incident.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { oneLine } from "../../core/text/one-line.ts";
@@ -51,8 +51,25 @@ export const declare = defineOwn({
       title: "Declare an incident",
       submit: "Declare",
       intro,
-      text: `incident${flagsOf(args)}`,
-      fields: [textField("what", "What is wrong?", initial)],
+      text: `incident${flagsOf({ ...args, on: undefined, severity: undefined })}`,
+      reopen: escapedText(`incident${flagsOf(args)}`),
+      byParams: true,
+      fields: [
+        textField("what", "What is wrong?", initial),
+        {
+          ...textField("severity", "Severity", args.severity ?? ""),
+          hint: "P0 is the worst. Left empty: what an alert proposes, or P2.",
+          kind: "choice",
+          optional: true,
+          choices: severities,
+        },
+        {
+          ...textField("on", "Service", args.on ?? ""),
+          hint: "Left empty: the workload that the text names.",
+          kind: "search",
+          optional: true,
+        },
+      ],
     };
   },
   run: async ({ incidents, catalogue }, args, commandContext) => {
@@ -77,9 +94,13 @@ export const declare = defineOwn({
     if (isRefusal(done)) return done;
     const { incident, isNew } = done;
     if (isNew)
-      return notice("ok", [
-        `${incident.id} is declared: ${title}. The bot creates #${incident.room.name} and invites you.`,
-      ]);
+      return {
+        ...notice("ok", [
+          `${incident.id} is declared: ${title}. The bot creates #${incident.room.name} and invites you.`,
+        ]),
+        // Slack does not show a slash command, so whoever typed one is told what was understood.
+        repeats: commandContext.isPressed === true ? incident.announcedIn : null,
+      };
     return notice(
       "info",
       [
@@ -119,6 +140,10 @@ function looksLikeCommand(title: string, verbs: readonly string[]): boolean {
     "ack",
     "lead",
     "summary",
+    "history",
+    "info",
+    "details",
+    "postmortem",
   ];
   if (first === "" || others.length > 1) return false;
   if (

@@ -1,6 +1,7 @@
 // `incident mitigate`, `resolve`, `reopen` and `merge`: change the state of an incident.
 
 import { readIncidentId } from "../../core/records/incident.ts";
+import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { withKeyword, wordOf } from "../../core/verbs/params.ts";
 import { announced, incidentParam, prose } from "./params.ts";
@@ -31,6 +32,14 @@ export const mergeIncident = defineOwn({
     incident: incidentParam,
   },
   needs: ["incidents"],
-  run: async ({ incidents }, { incident, into }, commandContext) =>
-    announced(await incidents.merge(incident, into, commandContext), ({ id }) => `Merged. Go on in ${id}.`),
+  run: async ({ incidents }, { incident, into }, commandContext) => {
+    const said = announced(
+      await incidents.merge(incident, into, commandContext),
+      ({ id }) => `Merged. Go on in ${id}.`,
+    );
+    // The channel of the duplicate is told too.
+    const here = commandContext.incident?.id;
+    const isInDuplicate = here !== undefined && here === (incident ?? here);
+    return isRefusal(said) || !isInDuplicate ? said : { ...said, repeats: commandContext.channelId };
+  },
 });

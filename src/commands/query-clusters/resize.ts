@@ -31,7 +31,7 @@ export const resize = defineChange({
   params: { target: scale.params.target, replicas: withKeyword("to", scale.params.replicas) },
   needs: ["clusters", "systems", "policy", "prices"],
   async observe({ clusters, systems, policy, prices }, args, commandContext) {
-    const workload = await scale.observe({ clusters }, args, commandContext);
+    const workload = await scale.observe({ clusters }, { ...args, undoIfWorse: false }, commandContext);
     if (isRefusal(workload)) return workload;
     // A Rollout's pod template may be in a Deployment.
     const rollout = isRollout(args.target) ? await readRollout(clusters, args.target) : null;
@@ -47,7 +47,8 @@ export const resize = defineChange({
   },
   decide({ workload, template, isEngine, load, prices }, args, commandContext) {
     const scaled =
-      redirectToRollout(workload.live, "resize", `to ${args.replicas}`) ?? scale.decide(workload, args, commandContext);
+      redirectToRollout(workload.live, "resize", `to ${args.replicas}`) ??
+      scale.decide(workload, { ...args, undoIfWorse: false }, commandContext);
     if (isRefusal(scaled)) return scaled;
     const { ref } = workload.live;
     const [from, to] = [numberAt(workload.scale, 0, "spec", "replicas"), args.replicas];

@@ -1,11 +1,13 @@
 // `approvals`: lists open requests, starting with those that this person can approve.
 
 import { requesterText, sentenceText, stateOf } from "../../changes/render/request.ts";
-import { code, message, type Part, type Piece, type Text, time } from "../../core/messages/message.ts";
+import { type Button, bold, code, message, type Part, type Piece, type Text } from "../../core/messages/message.ts";
 import { openStates, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import { onOff } from "../../core/verbs/params.ts";
+import { waitingButtons } from "./waiting-buttons.ts";
 
 /** How many open requests are checked for who can approve them. */
 const maxRequests = 100;
@@ -13,7 +15,6 @@ const toSee = "To see your own requests: `/ops approvals --mine`";
 
 interface Waiting {
   readonly request: Request;
-  readonly missing: string;
   readonly forMe: boolean;
 }
 
@@ -34,13 +35,13 @@ export const approvals = defineRead({
     });
     return Promise.all(
       open.map(async (request) => {
-        const standing = request.state === "pending" ? await requests.standing(request) : null;
-        if (standing === null || isRefusal(standing)) return { request, missing: request.says, forMe: false };
-        return { request, missing: standing.missing, forMe: standing.eligible.some((one) => one.userId === me) };
+        const standing = request.state === "pending" ? await requests.standing(request, commandContext.person) : null;
+        const eligible = standing === null || isRefusal(standing) ? [] : standing.eligible;
+        return { request, forMe: eligible.some((one) => one.userId === me) };
       }),
     );
   },
-  answer: (waiting) => {
+  answer: (waiting, _args, context) => {
     if (waiting.length === 0)
       return message("No open requests.", [
         { kind: "text", icon: "ok", text: ["No request waits for approval or is running."] },
@@ -48,33 +49,44 @@ export const approvals = defineRead({
     const mine = waiting.filter((one) => one.forMe);
     const others = waiting.filter((one) => !one.forMe);
     const parts: Part[] = [];
-    if (mine.length > 0) parts.push({ kind: "heading", icon: "wait", text: "Waiting for you" }, listOf(mine));
+    if (mine.length > 0) parts.push({ kind: "heading", icon: "wait", text: "Waiting for you" }, listOf(mine, context));
     if (others.length > 0)
-      parts.push({ kind: "heading", icon: "info", text: mine.length > 0 ? "Others" : "Open requests" }, listOf(others));
+      parts.push(
+        { kind: "heading", icon: "info", text: mine.length > 0 ? "Others" : "Open requests" },
+        listOf(others, context),
+      );
     const all = waiting.length === maxRequests ? `${maxRequests} or more` : `${waiting.length}`;
     return message(`${all} open, ${mine.length} waiting for you`, parts);
   },
 });
 
-const saidIn = (says: string): Text => (says === "" ? [] : [...sentenceText(says), " "]);
+const saidIn = (says: string): Text => (says === "" ? [] : sentenceText(says));
 const awaitsApproval = ({ state }: Request): boolean => state === "pending" || state === "planned";
 
-function listOf(waiting: readonly Waiting[]): Part {
-  return { kind: "list", rows: waiting.map(line), toSee };
+/** Those of a P0 or P1 come first. */
+function listOf(waiting: readonly Waiting[], context: CommandContext): Part {
+  const rank = ({ request }: Waiting): number => Number(request.called?.severity === undefined);
+  return { kind: "list", rows: waiting.toSorted((a, b) => rank(a) - rank(b)).map((one) => row(one, context)), toSee };
 }
 
-function line({ request, missing }: Waiting): readonly Piece[] {
+/** What a request needs is left out for those who can give it: the form says it. */
+function row({ request, forMe }: Waiting, context: CommandContext): readonly Piece[] {
+  const severity = awaitsApproval(request) ? request.called?.severity : undefined;
+  const standing = awaitsApproval(request)
+    ? [`. Needs ${request.says}.`]
+    : [`. It ${stateOf(request)}. `, ...saidIn(request.says)];
+  const show: Button = { action: "show-request", label: "Show", value: request.id };
   return [
     {
       kind: "text",
       text: [
         code(request.id),
+        ...(severity === undefined ? [] : [" ", bold(severity)]),
         ` ${request.plan.title}, requested by `,
         ...requesterText(request.requester),
-        ...(awaitsApproval(request) ? [`. Needs ${missing}. `] : [`. It ${stateOf(request)}. `, ...saidIn(missing)]),
-        ...(request.execution === null ? ["Until ", time(request.expiresAt)] : []),
+        ...(forMe ? [] : standing),
       ],
     },
-    { kind: "buttons", buttons: [{ action: "show-request", label: "Show", value: request.id }] },
+    { kind: "buttons", buttons: [...waitingButtons(request, forMe, context), show] },
   ];
 }

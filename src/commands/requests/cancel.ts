@@ -1,4 +1,4 @@
-// `cancel`: withdraws a request before it starts, or stops watching its result.
+// `cancel`: withdraws a request before it starts, stops watching its result, or calls off its undo.
 
 import { code, message, person } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -22,6 +22,10 @@ export const cancel = defineOwn({
   run: async ({ requests }, args, commandContext) => {
     const cancelled = await requests.cancel(args.request, commandContext.person, reasonIn(args.reason));
     if (isRefusal(cancelled)) return cancelled;
+    if (cancelled.autoUndo !== undefined) {
+      const says = `The undo of ${cancelled.id} is called off. The change stays: ${cancelled.plan.title}`;
+      return message(says, [{ kind: "text", icon: "ok", text: [says] }]);
+    }
     return message(`${cancelled.id} is ${cancelled.state}.`, [
       {
         kind: "text",

@@ -3,10 +3,11 @@ import { approvals } from "./approvals.ts";
 import { cancel } from "./cancel.ts";
 import { policy } from "./policy.ts";
 import { policyApply } from "./policy-apply.ts";
+import { remind } from "./remind.ts";
 import { request } from "./request.ts";
 import { why } from "./why.ts";
 
 export const requests = {
   title: "Requests and policy",
-  verbs: [why, approvals, request, policy, cancel, policyApply],
+  verbs: [why, approvals, request, policy, cancel, remind, policyApply],
 } as const;

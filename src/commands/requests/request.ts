@@ -12,22 +12,28 @@ import {
   stepParts,
   voteParts,
 } from "../../changes/render/request.ts";
+import { calledText } from "../../changes/render/review.ts";
 import { bold, message, type Part } from "../../core/messages/message.ts";
+import { buttonRow } from "../../core/messages/notice.ts";
 import type { ApprovalStatus } from "../../core/ports/requests.ts";
 import type { Review } from "../../core/records/break-glass.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import { findRequest, readRequestId } from "../../core/verbs/find-request.ts";
 import { wordOf } from "../../core/verbs/params.ts";
 import { reviewParts } from "../access/reviews.ts";
+import { waitingButtons } from "./waiting-buttons.ts";
 
 interface Facts {
   readonly found: Request;
   readonly standing: ApprovalStatus | null;
   /** The reviews of its uses of break-glass. */
   readonly reviews: readonly Review[];
+  /** Whether the change helped. */
+  readonly verdict: string | null;
   readonly now: number;
 }
 
@@ -41,14 +47,15 @@ export const request = defineRead({
   examples: ["request r-4k7m2qx"],
   params: { id: wordOf(requestParam, readRequestId) },
   needs: ["requests", "breakGlass", "clock"],
-  observe: async ({ requests, breakGlass, clock }, args): Promise<Facts | Refusal> => {
+  observe: async ({ requests, breakGlass, clock }, args, { person }): Promise<Facts | Refusal> => {
     const found = await findRequest(requests, args.id);
     if (isRefusal(found)) return found;
-    const standing = found.state === "pending" ? await requests.standing(found) : null;
+    const standing = found.state === "pending" ? await requests.standing(found, person) : null;
     const reviews = found.brokenGlass === undefined ? [] : await breakGlass.reviewsOf(found.id);
-    return { found, standing: isRefusal(standing) ? null : standing, reviews, now: clock.now() };
+    const verdict = found.afterChange === undefined ? null : await requests.verdict(found, person);
+    return { found, standing: isRefusal(standing) ? null : standing, reviews, verdict, now: clock.now() };
   },
-  answer: ({ found, standing, reviews, now }) => {
+  answer: ({ found, standing, reviews, verdict, now }, _args, context) => {
     const parts: Part[] = [
       { kind: "heading", icon: stateIcons[found.state], text: `${found.plan.title}` },
       {
@@ -59,6 +66,8 @@ export const request = defineRead({
           ...(standing === null && found.says !== "" ? commands(` ${sentence(found.says)}`) : []),
         ],
       },
+      ...(verdict === null ? [] : [{ kind: "text", text: [verdict] } as const]),
+      ...waitingParts(found, standing, context),
       requestFields(found),
       ...planParts(found.plan),
       ...voteParts(found),
@@ -70,3 +79,12 @@ export const request = defineRead({
     return message(`${found.id}: ${found.plan.title} (${found.state})`, parts, diffAttachment(found.plan, found.id));
   },
 });
+
+function waitingParts(found: Request, standing: ApprovalStatus | null, context: CommandContext): readonly Part[] {
+  const called = calledText(found);
+  const forMe = standing?.eligible.some(({ userId }) => userId === context.person.account.userId) === true;
+  return [
+    ...(called.length === 0 ? [] : [{ kind: "small", text: called } as const]),
+    ...buttonRow(waitingButtons(found, forMe, context)),
+  ];
+}

@@ -37,7 +37,8 @@ export const listRuns = defineRead({
         ? message(none, [{ kind: "text", icon: "info", text: [none] }])
         : message("The newest runs", facts.all.map(runLine));
     }
-    const { summary, parts } = runMessage({ ...facts.run, recent: [] });
+    const { summary, parts: all } = runMessage(facts.run);
+    const parts = all.filter(({ kind }) => kind !== "steps");
     const text = facts.results.flatMap(linesOf).join("\n");
     return message(summary, text === "" ? parts : [...parts, { kind: "code", text }]);
   },

@@ -1,5 +1,6 @@
 // `certificates`: shows when certificates expire, the most urgent first.
 
+import { gapParts } from "../../changes/render/gaps.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { message, type Piece } from "../../core/messages/message.ts";
 import { defineRead } from "../../core/verbs/action.ts";
@@ -15,7 +16,7 @@ import {
   problemOf,
   readCertificates,
 } from "./values/cluster-certificates.ts";
-import { gapParts, headline, survey } from "./values/survey.ts";
+import { headline, survey } from "./values/survey.ts";
 
 const maxRows = 40;
 const maxHosts = 3;

@@ -1,5 +1,6 @@
 // `secrets`: shows the names, ages and sync state of Secrets, or who uses one Secret. It never shows a value.
 
+import { gapParts } from "../../changes/render/gaps.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { code, type Message, message, type Piece } from "../../core/messages/message.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
@@ -9,7 +10,7 @@ import { onOff, scope } from "../../core/verbs/params.ts";
 import { gone } from "../../kubernetes/live/live.ts";
 import { checkRotated, readUsers, renderSecret, type SecretUser } from "./values/one-secret.ts";
 import { formatSyncState, isFailing, readSecretInfos, type SecretInfo } from "./values/stored.ts";
-import { gapParts, headline, type Survey, survey } from "./values/survey.ts";
+import { headline, type Survey, survey } from "./values/survey.ts";
 
 interface Facts extends Survey<SecretInfo> {
   /** Set if the command named one Secret. */

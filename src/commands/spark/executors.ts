@@ -3,6 +3,7 @@
 import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { textAt } from "../../core/json/json.ts";
 import { message } from "../../core/messages/message.ts";
+import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { listerOf } from "../../kubernetes/live/list.ts";
@@ -45,9 +46,12 @@ export const sparkExecutors = defineRead({
       return [String(id), state, exit === null ? waits : formatExit(exit), textAt(pod, "spec", "nodeName")];
     });
     const title = `Executors of ${formatObjectInProse(run.ref)}: ${executorStates(run.object) || "none"}`;
+    const layout = { verdict: ["STATE"], isProblem: ([, state]: readonly string[]) => state === "FAILED" };
     return message(title, [
       { kind: "heading", text: title },
-      ...(rows.length === 0 ? [] : [{ kind: "table" as const, columns: ["ID", "STATE", "REASON", "NODE"], rows }]),
+      ...(rows.length === 0
+        ? []
+        : [phoneTable({ caption: title, columns: ["ID", "STATE", "REASON", "NODE"], rows }, layout)]),
       small(
         `It asks for ${executorCount(sizeOf(runSpecOf(run.object)))}. Spark deletes the pod of an executor that has ended.`,
       ),

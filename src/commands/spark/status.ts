@@ -4,6 +4,7 @@ import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import type { Prices } from "../../core/config/prices.ts";
 import { type JsonObject, numberAt, textAt } from "../../core/json/json.ts";
 import { type Button, message, type Part, time } from "../../core/messages/message.ts";
+import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { formatDuration, hourMs } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
@@ -106,7 +107,9 @@ function ofSchedule(facts: Facts): readonly Part[] {
         { label: "Next run", value: [next === null ? "none" : time(next)] },
       ],
     },
-    rows.length === 0 ? line("It has no run yet.") : { kind: "table", columns: ["RUN", "STATE", "TIME", "COST"], rows },
+    rows.length === 0
+      ? line("It has no run yet.")
+      : phoneTable({ columns: ["RUN", "STATE", "TIME", "COST"], rows }, { verdict: ["STATE"] }),
     ...(runs.length > maxRuns ? [small(`These are the newest ${maxRuns} of ${runs.length} runs.`)] : []),
   ];
 }

@@ -1,6 +1,7 @@
 // `traffic`: shows routes, the share of each backend, and the state of mutual TLS.
 
 import { formatObjectInProse } from "../../changes/drafts/change.ts";
+import { gapParts } from "../../changes/render/gaps.ts";
 import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { bold, message, type Piece } from "../../core/messages/message.ts";
@@ -43,7 +44,7 @@ export const traffic = defineRead({
       rows.length === 0
         ? { kind: "text", text: ["The bot found no HTTPRoute and no VirtualService."] }
         : { kind: "list", rows: rows.slice(0, maxRows), others, toSee: "Name a namespace or a route to see them." },
-      ...gaps.map((gap) => ({ kind: "small", text: [`Not read: ${gap}`] }) as const),
+      ...gapParts(gaps),
     ]);
   },
 });

@@ -1,7 +1,9 @@
 // `versions`: compares the versions that run in each cluster, differences first.
 
 import { notRead } from "../../changes/render/gaps.ts";
-import { message, type Part } from "../../core/messages/message.ts";
+import { folded } from "../../core/messages/folded.ts";
+import { bold, message, type Piece } from "../../core/messages/message.ts";
+import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { checkNeeds } from "../../core/verbs/check.ts";
@@ -31,6 +33,7 @@ export const versions = defineRead({
       ({ what, where }) => what.includes(name) || where.some(({ version }) => version.includes(name)),
     );
     const different = all.filter(({ differs }) => differs);
+    const same = all.filter(({ differs }) => !differs);
     const says =
       all.length === 0
         ? `No versions found${name === "" ? "" : ` for “${name}”`}.`
@@ -38,22 +41,27 @@ export const versions = defineRead({
     return message(says, [
       { kind: "text", icon: different.length > 0 ? "warn" : "info", text: [says] },
       ...notRead(gaps),
-      ...section("Different", different),
-      ...section(
-        "The same wherever it runs",
-        all.filter(({ differs }) => !differs),
-      ),
+      ...(different.length === 0
+        ? []
+        : [
+            { kind: "list", rows: different.map(linesOf), toSee: "To see fewer, add a name or -n NAMESPACE." } as const,
+          ]),
+      ...folded(`The same everywhere: ${same.length}`, tableOf(same), different.length > 0),
     ]);
   },
 });
 
-function section(text: string, some: readonly ComparedVersions[]): readonly Part[] {
-  if (some.length === 0) return [];
-  const rows = some.flatMap(({ what, where }) =>
+const linesOf = ({ what, where }: ComparedVersions): readonly Piece[] => [
+  {
+    kind: "text",
+    text: [bold(what), ...where.map(({ version, clusters }) => `\n${version} on ${clusters.join(", ")}`)],
+  },
+];
+
+function tableOf(same: readonly ComparedVersions[]): readonly Piece[] {
+  if (same.length === 0) return [];
+  const rows = same.flatMap(({ what, where }) =>
     where.map(({ version, clusters }) => [what, version, clusters.join(", ")]),
   );
-  return [
-    { kind: "heading", text },
-    { kind: "table", columns: ["WHAT", "VERSION", "WHERE"], rows },
-  ];
+  return [phoneTable({ caption: "Versions", columns: ["WHAT", "VERSION", "WHERE"], rows }, { verdict: ["VERSION"] })];
 }

@@ -26,7 +26,7 @@ const account = s.object(
 );
 
 export const accounts = s.list(
-  "Accounts for commands that nobody types: `reports`, `runbooks`, `schedules` and `incidents.alerts`.",
+  "Accounts for commands that nobody types: `reports`, `watches`, `runbooks`, `schedules` and `incidents.alerts`.",
   account,
   {
     default: [],

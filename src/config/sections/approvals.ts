@@ -97,7 +97,9 @@ export const approvals = s.object(
         examples: ["https://jira.example.com/browse/{ticket}"],
       }),
     }),
-    ping: s.choice(pings)("Which approvers the message mentions: `none`, those who are `on-call`, or `all`."),
+    ping: s.choice(pings)(
+      "Which approvers the message mentions: `none`, those who are `on-call`, or `all`. With `none`, nobody is called by direct message either.",
+    ),
     rings: s.list(
       "Two times after the request was posted: when all approvers are reminded, and when `escalateTo` is notified. Default: after one third and two thirds of the time until it expires.",
       s.duration("A time."),

@@ -36,6 +36,9 @@ const rule = s.object(
     deny: s.text("Refuse it. The text is the reason that people see."),
     approvals,
     limits: ruleLimits,
+    undoIfWorse: s.flag(
+      "Add `--undo-if-worse` to each change that matches, and refuse one that has no exact undo. `when` must name verbs.",
+    ),
     replaces: name("A rule that does not count where this one matches. Nothing else relaxes a rule.", ruleName),
   },
   { check: exactlyOne("Rule", ["allow", "deny", "approvals"]) },
@@ -160,7 +163,7 @@ function withExplicitDefaults(one: Rule, defaults: Policy["defaults"]): object {
 type RuleContext = ConditionContext & ApprovalsContext & { readonly assurance: Assurance };
 
 function ruleOf(read: s.ValueOf<typeof rule>, context: RuleContext): Rule {
-  const { name: called, when, replaces = null, limits } = read;
+  const { name: called, when, replaces = null, limits, undoIfWorse } = read;
   const match = matchOf(when, context);
   const effect = effectOf(read, context);
   // A rule that allows without naming an assurance asks for the configured one.
@@ -171,6 +174,7 @@ function ruleOf(read: s.ValueOf<typeof rule>, context: RuleContext): Rule {
     replaces,
     match: isOpen ? match : { assurance: context.assurance, ...match },
     ...(limits && { limits }),
+    ...(undoIfWorse === true && { undoIfWorse }),
   };
 }
 

@@ -5,8 +5,10 @@ import type { JsonObject } from "../json/json.ts";
 import type { Policy } from "../policy/policy.ts";
 import type { JobLimits } from "../ports/jobs.ts";
 import type { AccessConfig } from "../records/access.ts";
+import type { AfterChangeConfig } from "../records/after-change.ts";
 import type { AgentsConfig } from "../records/agent.ts";
 import type { IncidentsConfig } from "../records/incident.ts";
+import type { WatchTopic } from "../records/watch.ts";
 import type { Runbook } from "../runbooks/runbook.ts";
 import type { AuthConfig } from "./auth.ts";
 import type { Prices } from "./prices.ts";
@@ -25,11 +27,13 @@ export interface Config {
     }[];
   };
   readonly command: string;
+  readonly slackBlocks: "auto" | "basic";
   readonly onCall: OnCallConfig;
   /** The identities under which the bot runs unattended commands. */
   readonly accounts: readonly AccountConfig[];
   /** Commands that the bot runs on a schedule. */
   readonly reports: readonly ReportConfig[];
+  readonly watches: WatchesConfig;
   readonly incidents: IncidentsConfig;
   /** One entry per cluster. Empty if the file has no price list. */
   readonly prices: readonly (Prices & { readonly cluster: string })[];
@@ -70,6 +74,7 @@ export interface Config {
     readonly admissionWebhook: boolean;
     readonly drainForMs: number;
   };
+  readonly afterChange: AfterChangeConfig;
   readonly jobs: JobsConfig;
   readonly operations: OperationsConfig;
   /** The sign-in settings. null: nobody can sign in, and people are known only from Slack's directory. */
@@ -223,6 +228,27 @@ export interface AccountConfig {
   readonly title: string;
   readonly user: string;
   readonly groups: readonly string[];
+}
+
+export interface WatchesConfig {
+  /** Absent: only channels with an account of their own can watch. */
+  readonly account?: string;
+  readonly channels: readonly WatchChannelConfig[];
+  /** How many new messages a channel gets in ten minutes. */
+  readonly limit: number;
+}
+
+export interface WatchChannelConfig {
+  /** By name or id. */
+  readonly channel: string;
+  readonly account?: string;
+  readonly watch: readonly {
+    readonly clusters?: readonly string[];
+    readonly namespace?: string;
+    readonly workload?: string;
+    readonly selector?: string;
+    readonly topics?: readonly WatchTopic[];
+  }[];
 }
 
 export interface ReportConfig {

@@ -1,5 +1,5 @@
 // Applies a function to every piece of text in a message, for redaction and visible escapes.
-import type { Message, Part, Piece, Span, Text } from "./message.ts";
+import type { Button, Message, Part, Piece, Span, Text } from "./message.ts";
 import type { Picture } from "./picture.ts";
 
 export type TextMap = (text: string) => string;
@@ -50,13 +50,31 @@ function mapPiece(part: Piece, map: TextMap): Piece {
     case "quote":
       return { ...part, by: map(part.by), text: map(part.text) };
     case "table":
-      return { ...part, columns: part.columns.map(map), rows: part.rows.map((row) => row.map(map)) };
+      return {
+        ...part,
+        ...(part.caption === undefined ? {} : { caption: map(part.caption) }),
+        columns: part.columns.map(map),
+        rows: part.rows.map((row) => row.map(map)),
+      };
+    case "details":
+      return { ...part, title: map(part.title), parts: part.parts.map((piece) => mapPiece(piece, map)) };
+    case "steps":
+      return {
+        ...part,
+        title: map(part.title),
+        steps: part.steps.map(({ label, status, detail }) => ({
+          label: map(label),
+          status,
+          ...(detail === undefined ? {} : { detail: mapText(detail, map) }),
+        })),
+      };
     case "progress":
       return { ...part, label: map(part.label) };
     case "buttons":
       return {
         ...part,
-        buttons: part.buttons.map((button) => ({ ...button, label: map(button.label), value: map(button.value) })),
+        buttons: mapButtons(part.buttons, map),
+        ...(part.more === undefined ? {} : { more: mapButtons(part.more, map) }),
       };
     case "menu":
       return {
@@ -69,6 +87,10 @@ function mapPiece(part: Piece, map: TextMap): Piece {
     default:
       return part satisfies never;
   }
+}
+
+function mapButtons(buttons: readonly Button[], map: TextMap): readonly Button[] {
+  return buttons.map((button) => ({ ...button, label: map(button.label), value: map(button.value) }));
 }
 
 function mapText(text: Text, map: TextMap): Text {

@@ -1,5 +1,6 @@
 // The markup-free message model, from which Slack blocks and terminal output are rendered.
 import type { CheckMemory } from "../records/check-memory.ts";
+import type { DiagnosedCause, NamedObject } from "../records/diagnosed-cause.ts";
 import type { Picture } from "./picture.ts";
 
 /** Inline text. A bare string is plain text by anyone: renderers escape it. Only these spans carry markup. */
@@ -34,9 +35,16 @@ type ButtonAction =
   | "stop-looking"
   | "show-request"
   | "run-command"
+  | "open-form"
   | "undo"
   | "ask-anyway"
   | "next-page";
+
+export interface Step {
+  readonly label: string;
+  readonly status: "pending" | "running" | "done" | "failed" | "skipped";
+  readonly detail?: Text;
+}
 
 /** Any part of a message except a list. */
 export type Piece =
@@ -46,9 +54,21 @@ export type Piece =
   /** Other people's or machines' text, shown as it is, in fixed width. */
   | { readonly kind: "code"; readonly text: string }
   | { readonly kind: "quote"; readonly by: string; readonly text: string }
-  | { readonly kind: "table"; readonly columns: readonly string[]; readonly rows: readonly (readonly string[])[] }
+  | {
+      readonly kind: "table";
+      /** Makes it a list, which readers can sort and page through. Not shown everywhere: it names the rows, and adds no fact. */
+      readonly caption?: string;
+      readonly columns: readonly string[];
+      readonly rows: readonly (readonly string[])[];
+      /** Where columns were moved for a phone: their indexes in the order in which programs get them. */
+      readonly programOrder?: readonly number[];
+    }
+  /** Folded away under its title until the reader opens it. Slack can't fold in a form: there all of it is shown. */
+  | { readonly kind: "details"; readonly title: string; readonly parts: readonly Piece[] }
+  | { readonly kind: "steps"; readonly title: string; readonly steps: readonly Step[] }
   | { readonly kind: "progress"; readonly done: number; readonly total: number; readonly label: string }
-  | { readonly kind: "buttons"; readonly buttons: readonly Button[] }
+  /** `more` stand in a menu beside the buttons, and act as buttons do. */
+  | { readonly kind: "buttons"; readonly buttons: readonly Button[]; readonly more?: readonly Button[] }
   | {
       readonly kind: "menu";
       readonly label: string;
@@ -78,25 +98,75 @@ export interface Attachment {
   readonly picture?: Picture;
 }
 
+export interface PodsSeen {
+  readonly ready: number;
+  readonly desired: number;
+  /** `changing`: not all are ready yet, and none is in trouble. */
+  readonly state: "ready" | "changing" | "failing";
+  /** Of the pod that is worst off: `CrashLoopBackOff`. */
+  readonly reason: string | null;
+}
+
 export interface Message {
   /** One line for notifications and for surfaces without parts; plain text. */
   readonly summary: string;
   readonly parts: readonly Part[];
   /** Shown whole as files beside the message: what does not fit is attached, never cut. */
   readonly attachments: readonly Attachment[];
-  /** A channel that gets the same message, so a person who pressed a button there needs no separate answer. */
+  /** A channel that gets the same message, so a person who asked there needs no separate answer. */
   readonly repeats?: string | null;
-  /** The gist of a diagnosis, for an incident's summary. No surface shows it. */
+  /** A query found nothing, so its words may have been a name. No surface shows it. */
+  readonly isEmpty?: true;
+  /** The gist of a diagnosis, for an incident's summary, for requests and for watches. No surface shows it. */
   readonly gist?: {
     readonly cause: string | null;
     readonly since: number | null;
     readonly symptoms: readonly string[];
+    readonly releases?: Picture["moments"];
     /** Where its causes lie. */
     readonly namespaces?: readonly string[];
+    /** The likeliest first. */
+    readonly causes?: readonly DiagnosedCause[];
+    /** The causes that affect workloads, the likeliest first. */
+    readonly problems?: readonly DiagnosedProblem[];
   };
+  /** What `status` saw of one workload, if that is up to date. No surface shows it. */
+  readonly pods?: PodsSeen;
   /** The memory of a digest of checks. Dispatch stores it when it sends the message; surfaces ignore it. */
   readonly remember?: CheckMemory;
 }
+
+/** A cause of a diagnosis, as a watch needs it to post one message for it. */
+export interface DiagnosedProblem {
+  /** The same for all findings of one fault: the object to fix, as `shop/Secret/db`, or what else they have in common. */
+  readonly root: string;
+  /** The object to fix. */
+  readonly object: NamedObject;
+  readonly says: string;
+  /** In ms; null if unknown. */
+  readonly since: number | null;
+  /** How long it must last to be worth a message: a hint or routine work often ends by itself. */
+  readonly waitMs: number;
+  /** The affected workloads, and pods without one. */
+  readonly workloads: readonly NamedObject[];
+  /** The services, ingresses and routes that fail with them. */
+  readonly entrances: readonly NamedObject[];
+  readonly evidence: readonly string[];
+  /** What to do, with its buttons. */
+  readonly steps: readonly Part[];
+  readonly release?: BlamedRelease;
+}
+
+/** The release with which a problem began. Restarts since then belong to it. */
+export type BlamedRelease = {
+  /** `shop/Deployment/checkout` */
+  readonly workload: string;
+  readonly revision: number;
+  /** When it began, in ms. */
+  readonly at: number;
+  /** A digest of its pod template. */
+  readonly template: string;
+};
 
 export function message(summary: string, parts: readonly Part[], attachments: readonly Attachment[] = []): Message {
   return { summary, parts, attachments };

@@ -3,6 +3,8 @@ import type { Unit } from "../text/value-text.ts";
 
 export interface Picture {
   readonly title: string;
+  /** The name by which `metrics` reads the same values for another time: "errors". */
+  readonly metric?: string;
   /** How values are written at the axis. */
   readonly unit: Unit;
   readonly fromMs: number;

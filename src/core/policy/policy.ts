@@ -204,6 +204,8 @@ export interface Rule {
   readonly replaces: string | null;
   /** What goes beyond one of these where the rule matches is denied. */
   readonly limits?: Limits;
+  /** Where the rule matches, a change is approved only together with its undo. */
+  readonly undoIfWorse?: true;
 }
 
 /** The limits of one request, counted over the objects that the rule matches. */

@@ -9,6 +9,7 @@ import type { Person } from "../person.ts";
 import type { WatchedGoal } from "../records/plan.ts";
 import type { Refusal } from "../refusal.ts";
 import type { OpenHelm } from "./helm.ts";
+import type { ObjectListener, SubscribeOptions } from "./object-events.ts";
 import type { ChangesQuery, SeenChanges } from "./recent-changes.ts";
 
 /**
@@ -102,6 +103,11 @@ export interface Cluster {
    */
   canI(subject: Caller, access: Access): Promise<Allowed | Refusal>;
   /**
+   * Whether the caller, without its role, may read this, by an access review of the last 30 s. Where people act as the
+   * bot it makes no call.
+   */
+  mayRead(access: Access): Promise<boolean | Refusal>;
+  /**
    * Reviews every right that the call needs, and returns null if the caller, with its role, may send it. The bot itself
    * is not reviewed: the dry run shows what it may not do.
    */
@@ -133,6 +139,11 @@ export interface Cluster {
   watchedApps(kind: Kind, namespace: string | null): Promise<readonly AppRow[] | null>;
   /** What the watches saw change in the last day, of what the caller may list. */
   changes(query: ChangesQuery): Promise<SeenChanges | Refusal>;
+  /**
+   * Reports each change of a resource (`pods`, `jobs.batch`) in all namespaces, until the signal aborts. It watches with
+   * the bot's own rights, so any other caller gets `unavailable`.
+   */
+  subscribe(resource: string, listener: ObjectListener, options: SubscribeOptions): Promise<void>;
 
   /** The call as server-side dry run (dryRun=All, fieldValidation=Strict): what would be stored, or why not. */
   preview(call: Call): Promise<KubeObject | null | Refusal>;
@@ -283,6 +294,10 @@ export interface Overview {
   readonly pods: PodCounts;
   /** Unhealthy pods, worst first. */
   readonly troubled: readonly UnhealthyPod[];
+  /** When a pod that is still starting or ending will next count as unhealthy, in ms. Never shown. */
+  readonly graceEndsAt?: number;
+  /** Of a workload: all of its pods. */
+  readonly eachPod?: readonly PodSummary[];
   /** The namespaces in which Argo Rollouts runs pods. Never shown: the caller may not see them all. */
   readonly rolloutNamespaces?: readonly string[];
   /** The soonest first. Absent where there is none that the caller may list. */
@@ -311,6 +326,16 @@ export interface PodCounts {
   readonly failed: number;
 }
 
+export interface PodSummary {
+  readonly phase: string;
+  readonly ready: boolean;
+  readonly restarts: number;
+  /** When a container last restarted, in seconds since the epoch; 0 if none did. */
+  readonly restartedSeconds: number;
+  /** "" when nothing is wrong. */
+  readonly reason: string;
+}
+
 export interface UnhealthyPod {
   readonly namespace: string;
   readonly name: string;
@@ -320,6 +345,8 @@ export interface UnhealthyPod {
   readonly reason: string;
   readonly restarts: number;
   readonly sinceMs: number;
+  /** It has failed for good, as an evicted pod has. */
+  readonly hasEnded?: true;
 }
 
 export interface WriteOptions {

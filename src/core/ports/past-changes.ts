@@ -9,6 +9,10 @@ export interface PastChange {
   readonly state: RequestState;
   /** " in inc-1 by r-4k7m2qx", to follow a verb. Empty for a private request. */
   readonly credit: string;
+  /** The check after it found things worse. */
+  readonly isWorse?: boolean;
+  /** Its automatic undo has run. */
+  readonly isUndone?: boolean;
 }
 
 /** A field that the bot has changed for a time, and will put back. */

@@ -31,7 +31,9 @@ export interface People {
   /** The id of a channel by its name or id; refuses when the bot sees none. Absent where channels are not looked up. */
   channelId?(nameOrId: string): Promise<string | Refusal>;
   /** Refuses with `shared-channel` where other organisations read along, `identity-unknown` if that can't be known. */
-  channel(channelId: string): Promise<Channel | Refusal>;
+  channel(channelId: string, maxAgeMs?: number): Promise<Channel | Refusal>;
+  /** Reads all channels that the bot is in at once, so that `channel` needs no call for them. Never rejects. */
+  loadChannels?(): Promise<void>;
 }
 
 export interface Channel {
@@ -39,4 +41,6 @@ export interface Channel {
   readonly isDirect: boolean;
   /** The bot created it. No other channel can be an incident's, whatever it is called. */
   readonly isOurs?: true;
+  /** Why the bot can't post there. */
+  readonly closed?: "archived" | "not-a-member";
 }

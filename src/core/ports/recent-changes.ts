@@ -1,4 +1,5 @@
 // Types for the changes that the bot's watches saw in a cluster in the last day.
+import type { JsonObject } from "../json/json.ts";
 import { dayMs } from "../time/duration.ts";
 
 /** How long changes are kept. */
@@ -49,6 +50,22 @@ export interface RecentChange extends ChangedObject {
   readonly by: string | null;
   /** The bot's own request, where the object names it. */
   readonly request: string | null;
+  /** Only in the answer to a query for `writes`. */
+  readonly write?: WriteDetails;
+}
+
+export interface WriteDetails {
+  /** The first of its `fieldCount` paths. Never values. */
+  readonly fields: readonly string[];
+  readonly fieldCount: number;
+  /** false: these are the fields that the manager owns, and it changed at least one of them. */
+  readonly isExact: boolean;
+  /** It was made before the bot began to watch, and is the last one that the object shows. */
+  readonly isFound: boolean;
+  /** The latest time in the object's managedFields, in ms. */
+  readonly writtenAt: number;
+  /** The metadata that tells the object's version, labels, owners and managers. */
+  readonly outline: JsonObject;
 }
 
 export interface ChangesQuery {
@@ -58,6 +75,8 @@ export interface ChangesQuery {
   readonly namespace: string | null;
   /** Only of these objects; absent: of all. */
   readonly about?: readonly ChangedObject[];
+  /** Instead of the changes: each single write that no well-known controller made. These do not outlive a restart. */
+  readonly writes?: true;
 }
 
 export interface SeenChanges {

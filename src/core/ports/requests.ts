@@ -2,7 +2,7 @@
 
 import type { RequestId } from "../ids.ts";
 import type { Text } from "../messages/message.ts";
-import type { Person } from "../person.ts";
+import type { Person, PersonRef } from "../person.ts";
 import type { Decision, Question, Requirement } from "../policy/policy.ts";
 import type { AuditRecord } from "../records/audit.ts";
 import type { Halt, HaltSetting } from "../records/halt.ts";
@@ -18,8 +18,12 @@ export interface Requests {
   /** What is left of one whose document was pruned; null for any other. */
   pruned(id: RequestId): Promise<PrunedRequest | null>;
   list(filter: RequestFilter): Promise<readonly Request[]>;
-  /** Returns who could still approve it now, and which approvals are missing. */
-  standing(request: Request): Promise<ApprovalStatus | Refusal>;
+  /** Returns which approvals are missing, and who could give them now: of the required groups, and `reader`. */
+  standing(request: Request, reader?: Person): Promise<ApprovalStatus | Refusal>;
+  /** Whether the change helped, in the words that `reader` may read. null while there is no verdict. */
+  verdict(request: Request, reader: Person): Promise<string | null>;
+  /** Calls approvers again, and returns whom. Recorded. Only the requester can, and only once. */
+  remind(request: Request, by: Person): Promise<readonly PersonRef[] | Refusal>;
   /** Takes the request back before it starts, or ends its watching. Recorded; doing it twice refuses with `request-over`. */
   cancel(id: RequestId, by: Person, reason: string | null): Promise<Request | Refusal>;
   halted(which: HaltSetting): Promise<Halt | null>;
@@ -46,6 +50,8 @@ export interface SimulatedCommand {
   readonly args: Readonly<Record<string, string>>;
   /** The member id of the person who gains access. null if that is the requester, or nobody. */
   readonly gains: string | null;
+  /** As kubectl names it: the question is about any object of this kind in the target's place. */
+  readonly kind?: string;
   /** Of `breakglass`: the verb of the request that waits. */
   readonly waiting?: string;
 }
@@ -135,6 +141,8 @@ export interface VerbEntry {
   readonly asks?: readonly string[];
   readonly kind: "read" | "change" | "own";
   readonly summary: string;
+  /** Further words by which a search finds it. */
+  readonly keywords: string;
   readonly usage: string;
   readonly flags: readonly { readonly name: string; readonly usage: string; readonly summary: string }[];
   readonly examples: readonly string[];

@@ -41,10 +41,20 @@ export interface Signal {
   readonly picture?: Picture;
 }
 
+/** An alert as its server lists it. */
+export interface ListedAlert extends Pick<SentAlert, "key" | "alert"> {
+  /** Silenced and inhibited alerts notify nobody. */
+  readonly state: "active" | "silenced" | "inhibited";
+  /** The labels with its name, cluster and object. null if one of them can't be put into a command. */
+  readonly namedBy: Readonly<Record<string, string>> | null;
+}
+
 /** A system that sends alerts to the webhook, and can be asked about them. */
 export interface AlertSource {
   /** All that fire now, or those of this name, silenced and inhibited ones too. `senders` tell their clusters, as at the webhook. */
   firing(senders: readonly ClusterScope[], name?: string): Promise<readonly SentAlert[] | Refusal>;
+  /** All that fire now, each in the cluster that this server's own settings give it. */
+  list(): Promise<readonly ListedAlert[] | Refusal>;
   /** When its process started, in ms. It keeps no alert over a restart. */
   startedAt(): Promise<number | Refusal>;
 }

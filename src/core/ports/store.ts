@@ -13,10 +13,12 @@ import type { QualityHistory } from "../records/quality.ts";
 import type { Request, RequestState } from "../records/request.ts";
 import type { Schedule } from "../records/run.ts";
 import type { AccountLink, SignIn } from "../records/sign-in.ts";
-import type { TemporaryChangeReads, TemporaryChangeWrites } from "../records/temporary-change.ts";
+import type { TemporaryChange } from "../records/temporary-change.ts";
+import type { Notice, Watch, WatchState } from "../records/watch.ts";
 import type { IssuedToken } from "./clusters.ts";
 import type { IncidentReads, IncidentWrites } from "./incidents.ts";
 import type { LeftoverReads, PrunedRequest, PrunedRequestReads, PruningReads } from "./pruning.ts";
+import type { RowReads, RowWrites } from "./rows.ts";
 import type { RunReads, RunWrites, ScheduleReads } from "./runbooks.ts";
 import type { Claim, Job, JobReads, JobRetry } from "./stored-jobs.ts";
 
@@ -44,7 +46,10 @@ export interface Store {
   readonly reviews: ReviewReads;
   readonly runs: RunReads;
   readonly incidents: IncidentReads;
-  readonly temporaryChanges: TemporaryChangeReads;
+  readonly temporaryChanges: RowReads<TemporaryChange>;
+  readonly watches: RowReads<Watch>;
+  readonly watchNotices: RowReads<Notice>;
+  readonly watchStates: RowReads<WatchState>;
   readonly schedules: ScheduleReads;
   readonly links: LinkReads;
   readonly signIns: SignInReads;
@@ -83,7 +88,7 @@ export interface Tx {
     /** Prunes up to `limit` rows of each kind that ended before that time. Returns their number, 0 if none is left. */
     prune(before: number, limit: number): Promise<number>;
   };
-  readonly outbox: {
+  readonly outbox: Pick<OutboxReads, "sent"> & {
     put(message: OutboxMessage): Promise<void>;
     /**
      * Makes the cards of pending requests be posted again. After a restore, Slack shows newer cards than the store
@@ -131,7 +136,10 @@ export interface Tx {
   };
   readonly runs: Pick<RunReads, "get" | "list"> & RunWrites;
   readonly incidents: IncidentReads & IncidentWrites;
-  readonly temporaryChanges: TemporaryChangeReads & TemporaryChangeWrites;
+  readonly temporaryChanges: RowWrites<TemporaryChange>;
+  readonly watches: RowWrites<Watch>;
+  readonly watchNotices: RowWrites<Notice>;
+  readonly watchStates: RowWrites<WatchState>;
   readonly schedules: Pick<ScheduleReads, "get"> & { put(schedule: Schedule): Promise<void> };
   readonly links: LinkReads & {
     get(id: string): Promise<AccountLink | null>;
@@ -185,7 +193,7 @@ export interface ChangeCounters {
 }
 
 /** Leases that one process holds at a time. */
-export type LeaseName = "outbox" | `socket-${1 | 2 | 3 | 4 | 5}`;
+export type LeaseName = "outbox" | "watches" | `socket-${1 | 2 | 3 | 4 | 5}`;
 
 export interface ReviewReads {
   get(id: string): Promise<Review | null>;

@@ -28,8 +28,14 @@ export interface CommandInput {
   readonly document: Document | null;
   /** The message that a shortcut was used on, or that the command stands in. */
   readonly message?: ChatMessage;
+  /** The text is what the resolver of names made of another, and is not given to it again. */
+  readonly isReread?: true;
+  /** What a form with `byParams` holds, by field. None of it is parsed as a part of `text`. */
+  readonly values?: FormValues;
   /** Of a change that an agent proposes. */
   readonly proposal?: Proposing;
+  /** Set by dispatch for what a person typed or pressed in Slack. */
+  readonly isFromPerson?: true;
 }
 
 export interface Document {
@@ -45,12 +51,18 @@ export type Reply =
       readonly message: Message;
       readonly audience: "asker" | "channel";
       readonly request?: RequestId;
+      /** It tells the channel of a new request, and is updated when that ends. */
+      readonly announces?: RequestId;
+      /** It only confirms what the form did, so the form may close without showing it. */
+      readonly closesForm?: boolean;
+      /** The read that ran, if it was not typed exactly. */
+      readonly ran?: string;
     }
   | { readonly kind: "refusal"; readonly refusal: Refusal }
   /** The surface opens a form for the verb; its submission comes back as a command with a document. */
   | { readonly kind: "form"; readonly form: Form }
   /** Any answer goes through the outbox. `waiting` is a request that this delivery created and that waits for votes. */
-  | { readonly kind: "nothing"; readonly waiting?: RequestId };
+  | { readonly kind: "nothing"; readonly waiting?: RequestId; readonly isAnnounced?: true };
 
 /** A form that a verb asks the person to fill in. */
 export interface Form {
@@ -66,9 +78,18 @@ export interface Form {
   readonly body?: Message;
   /** Comes back with the submission as the field `token`, and with nothing else. */
   readonly token?: string;
+  /** Its fields are named like the verb's parameters, and come back as `values` beside `text`. */
+  readonly byParams?: true;
+  /** The command that opens it again with its values, if that is more than `text`. */
+  readonly reopen?: string;
+  /** What the command lacks. It is said where no form can be opened yet. */
+  readonly lacks?: Refusal;
 }
 
-export const fieldKinds = ["manifest", "same-manifest", "text", "choice"] as const;
+export type FormValues = Readonly<Record<string, string>>;
+
+/** `search` takes its options from `Forms.suggest`, and any other text too. `person` comes back as `@ID`. */
+export const fieldKinds = ["manifest", "same-manifest", "text", "choice", "search", "person"] as const;
 export type FieldKind = (typeof fieldKinds)[number];
 
 export interface FormField {
@@ -81,6 +102,39 @@ export interface FormField {
   readonly optional: boolean;
   readonly choices: readonly string[];
   readonly initial: string;
+  /** Labelled choices, in place of `choices`. For `search`: the label of `initial`. */
+  readonly options?: readonly FieldOption[];
+  /** Other fields depend on it, so a new value asks for the form again. */
+  readonly reloads?: true;
+  /** The field for whose initial value the options were listed. */
+  readonly dependsOn?: string;
+}
+
+export interface FieldOption {
+  readonly value: string;
+  readonly label: string;
+  readonly detail?: string;
+}
+
+export interface OptionGroup {
+  readonly title: string;
+  readonly options: readonly FieldOption[];
+}
+
+/** What open forms ask for. None of it changes anything or throws. */
+export interface Forms {
+  /** The verbs that the person may use, by group. */
+  verbs(origin: Origin): Promise<readonly OptionGroup[]>;
+  /** The form of the verb in `text`, filled in with `values`. */
+  open(input: CommandInput): Promise<Reply>;
+  /** The options of a `search` field that match `query`, as far as the person may read them. */
+  suggest(origin: Origin, wanted: Suggestion): Promise<readonly FieldOption[]>;
+}
+
+export interface Suggestion {
+  readonly verb: string;
+  readonly field: string;
+  readonly query: string;
 }
 
 /** The form for casting a vote. It is rendered from the stored request, never from the card. */
@@ -110,11 +164,15 @@ export interface CardOrigin {
   readonly channelId: string;
   /** The message that held the button. */
   readonly ts: string;
+  /** App Home, a form, or a message that one person sees. The bot's token can write these, but not read them. */
+  readonly isPrivate?: true;
 }
 
 export interface Surface {
   /** Absent where there are no channels. */
   readonly incidentChannels?: IncidentChannelListener;
+  /** Absent where there are no forms. */
+  readonly forms?: Forms;
   /**
    * The answer of a read that comes from caches, so that it can travel in the acknowledgement; null for any other command. It
    * is usually there at once; the surface waits for it within its own bound and then answers as for `command`.
@@ -122,12 +180,14 @@ export interface Surface {
   ready(input: CommandInput): Promise<Reply> | null;
   /** Never throws: faults become a refusal `internal` with the id that finds them in the log. */
   command(input: CommandInput): Promise<Reply>;
-  /** Refuses when the message is not the request's own card, the version is old, or the person may not vote. */
+  /** Refuses when the bot did not put the button there, the version is old, or the person may not vote. */
   openVote(origin: Origin, choice: "approve" | "deny", value: string, card: CardOrigin): Promise<VoteForm | Refusal>;
   vote(input: VoteInput): Promise<Reply>;
   /** Buttons other than votes; `value` is as the bot rendered it. */
   press(origin: Origin, action: string, value: string, card: CardOrigin): Promise<Reply>;
   home(account: SlackAccount): Promise<Message | Refusal>;
+  /** An answer with these values in its vote buttons stays in a conversation. Its buttons work from now on. */
+  answerPosted(place: CardOrigin, values: readonly string[], announces?: RequestId): Promise<void>;
   /** A post of the bot was edited or deleted by somebody else. */
   postAltered(channelId: string, ts: string, how: "edited" | "deleted", byUserId: string | null): Promise<void>;
 }

@@ -2,6 +2,7 @@
 
 import type { ClusterScope } from "../config/cluster-scope.ts";
 import { pipelineSystem } from "../records/ci.ts";
+import type { Refusal } from "../refusal.ts";
 import type { ChangeMarks } from "./change-marks.ts";
 import type { Gauge } from "./gauge.ts";
 import type { LogSearch } from "./log-search.ts";
@@ -11,6 +12,8 @@ import { type QueryEngine, queryEngineSystem } from "./query-engine.ts";
 import type { Signals } from "./signals.ts";
 import type { TraceSearch } from "./trace-search.ts";
 import type { Tracker } from "./tracker.ts";
+
+export type ResourceName = { readonly name: string; readonly workspace: string };
 
 /** One server of a system: for instance the Prometheus of one cluster. */
 export interface SystemInstance {
@@ -28,6 +31,8 @@ export interface SystemInstance {
   readonly port: unknown;
   readonly pipelines?: Pipelines;
   readonly engine?: QueryEngine;
+  /** Lists the resources that people can name in commands. */
+  readonly resources?: () => Promise<readonly ResourceName[] | Refusal>;
 }
 
 /** A server that stores pod logs. */

@@ -42,7 +42,7 @@ export interface CanaryReading {
 /** How long a step waits for missing data after its time. That covers two scrapes at Prometheus's default interval. */
 export const missingDataTimeoutMs = 120_000;
 
-export const stepsText = ({ steps, everyMs }: PlannedCanary): string =>
+const stepsText = ({ steps, everyMs }: PlannedCanary): string =>
   `${steps.map((step) => `${step}%`).join(" → ")}, ${formatDuration(everyMs)} each`;
 
 export function canaryTerms(canary: PlannedCanary): readonly string[] {

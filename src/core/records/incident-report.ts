@@ -25,7 +25,10 @@ export interface ReportVersion {
 
 export interface Report extends ReportVersion {
   readonly markdown: string;
+  /** One at most. Reports of earlier releases have up to five. */
   readonly plots: readonly Plot[];
+  /** The sentences that a draft begins with, for its message. People's edits may say something else, and have none. */
+  readonly summary?: readonly { readonly label: string; readonly text: string }[];
 }
 
 export interface ReportState {

@@ -10,6 +10,7 @@ import { refuse } from "../refusal.ts";
 import type { FiredAlert } from "./alert.ts";
 import type { Drill, DrillsConfig } from "./drill.ts";
 import type { FollowUp } from "./follow-up.ts";
+import type { MeasuredImpact } from "./incident-impact.ts";
 import type { ReportState } from "./incident-report.ts";
 
 /** The worst first. */
@@ -122,20 +123,38 @@ export interface Incident {
   /** Each alert with its object, as the channel was told. The newest 100. */
   readonly toldAlerts?: readonly string[];
   readonly flapping?: Flapping;
-  /** The messages of the latest call, so that they follow the severity. */
+  /** The messages of its calls since it was opened, so that they stay up to date. */
   readonly calls?: readonly { readonly to: string; readonly key: string; readonly text: string }[];
   /** Groups whose last delivery was truncated. While there is one, more alerts may fire than are counted. */
   readonly truncatedGroups?: readonly string[];
   /** The other namespaces in which its diagnoses found a cause. */
   readonly otherNamespaces?: readonly string[];
+  /** What its plot takes from the diagnosis. `key` names the channel, opening and service that were diagnosed. */
+  readonly diagnosed?: {
+    readonly key: string;
+    readonly hasPlot: boolean;
+    /** What that plot shows: "errors". */
+    readonly metric?: string;
+    readonly releases: Picture["moments"];
+  };
+  /** The symptoms that the diagnosis found. */
   readonly impact: string | null;
+  /** Absent until the bot has seen the trouble in a metric or in the pods. */
+  readonly measured?: MeasuredImpact | undefined;
   readonly cause: string | null;
   /** The newest request of its channel. */
-  readonly latest: { readonly request: RequestId; readonly says: string; readonly reviewAt: string | null } | null;
+  readonly latest: {
+    readonly request: RequestId;
+    readonly says: string;
+    readonly reviewAt: string | null;
+    /** The request's version, while it takes votes. */
+    readonly version?: number;
+  } | null;
   readonly checklist: { readonly name: string; readonly items: readonly ChecklistItem[] } | null;
   /** How many steps of the escalation are taken, and when the last was. */
   readonly escalation: { readonly steps: number; readonly at: number };
-  readonly update: { readonly at: number; readonly text: string } | null;
+  /** The last one. Earlier releases did not store `sentTo`, its channel. */
+  readonly update: { readonly at: number; readonly text: string; readonly sentTo?: string } | null;
   /** When something last happened that stakeholders care about. */
   readonly changedAt: number;
   readonly remindedAt: number | null;
@@ -213,6 +232,9 @@ export interface IncidentsConfig {
 }
 
 export const isOngoing = ({ state }: Pick<Incident, "state">): boolean => ongoingStates.includes(state);
+
+/** The outbox key of its pinned summary. */
+export const summaryKey = ({ room }: Incident): string => `summary:${room.name}`;
 
 export const isWorse = (one: Severity, than: Severity): boolean => severities.indexOf(one) < severities.indexOf(than);
 

@@ -7,6 +7,7 @@ import type { ObjectRef } from "../kube/kube.ts";
 import type { StepQuestion } from "../policy/policy.ts";
 import type { RiskFact } from "../policy/risk.ts";
 import type { PlannedAccess } from "./access.ts";
+import type { PlannedUndo } from "./auto-undo.ts";
 import type { Commit, TriggeredBy } from "./ci.ts";
 import type { PlannedDrill } from "./drill.ts";
 import type { HaltSetting } from "./halt.ts";
@@ -225,6 +226,8 @@ export interface Plan extends Omit<Draft, "changes"> {
   readonly typedAs?: StepQuestion;
   /** Rules about them restrict the plan. They are outside the digest. */
   readonly typedObjects?: readonly TypedObject[];
+  /** The approvals cover this undo too, and so does the digest. */
+  readonly undoIfWorse?: PlannedUndo;
   /** The plan's input may hold secret values. Such plans are stored encrypted and erased after they end. */
   readonly sensitive: boolean;
 }

@@ -53,3 +53,6 @@ export function datasetIn(text: string): Record<"cluster" | "namespace" | "name"
   const [cluster = "", namespace = "", name = ""] = text.split(/[:/]/);
   return { cluster, namespace, name };
 }
+
+/** On the CronJob of a dataset. Its value is the format of the results. */
+export const qualityLabel = "countersign.dev/quality";

@@ -5,10 +5,14 @@ import type { Digest } from "../json/digest.ts";
 import type { Thread } from "../messages/thread.ts";
 import type { Assurance, Person, PersonRef } from "../person.ts";
 import type { Requirement } from "../policy/policy.ts";
+import type { AfterChange } from "./after-change.ts";
 import type { Proposed } from "./agent.ts";
+import type { AutoUndo, UndoneChange } from "./auto-undo.ts";
 import type { BreakGlassUse } from "./break-glass.ts";
+import type { Severity } from "./incident.ts";
 import type { IncidentPowers } from "./incident-powers.ts";
 import type { Invocation, Plan } from "./plan.ts";
+import type { RequestContext } from "./request-context.ts";
 import type { Statement } from "./statement.ts";
 
 export const requestStates = [
@@ -77,6 +81,20 @@ interface AskedApprovers {
   readonly putOff?: { readonly ring: number; readonly until: number };
 }
 
+/** Who gets a direct message about the request as soon as its card is posted, or got one since. */
+export interface Called {
+  readonly people: readonly PersonRef[];
+  /**
+   * Why there is nobody. `rule`: it says `ping: none`. `hours`: approvals do not count yet. `unknown`: the bot knows of
+   * nobody whose approval would count.
+   */
+  readonly skipReason?: "rule" | "hours" | "unknown";
+  /** Of the P0 or P1 for which they were called. */
+  readonly severity?: Severity;
+  /** These people get a new message, which notifies them, even if they got one a moment ago. */
+  readonly alerted?: { readonly at: number; readonly userIds: readonly string[] };
+}
+
 /** What happened to one change of the plan, in the plan's order. */
 export interface StepRecord {
   readonly index: number;
@@ -89,6 +107,9 @@ export interface StepRecord {
   /** Audit-Id of the API server, to join its record with ours. */
   readonly auditId: string | null;
 }
+
+/** What a step says where its state says it all. */
+export const writtenAsApproved = "Written as approved.";
 
 export interface Execution {
   /** Names the process that holds it; a new start of the same process has a new name. */
@@ -151,6 +172,8 @@ export interface Request {
   /** The incident with which its grant or silence ends. */
   readonly endsWith?: string;
   readonly reason: string | null;
+  /** Absent in older requests, and where there is nothing to tell. It never counts as a reason. */
+  readonly context?: RequestContext;
   /** Tickets that the policy asked for, as the reason names them. Absent: none. */
   readonly tickets?: readonly Ticket[];
   readonly plan: Plan;
@@ -180,10 +203,20 @@ export interface Request {
   readonly askedIn: Thread;
   readonly card: Thread;
   readonly execution: Execution | null;
+  /** Whether the change helped. Absent in older requests, and where no workload is checked. */
+  readonly afterChange?: AfterChange;
+  /** How the undo in its plan stands. Absent until it is claimed. */
+  readonly autoUndo?: AutoUndo;
+  /** Set if the bot requested it, as the undo that was approved with another request. */
+  readonly undoes?: UndoneChange;
   /** Of a request of the approval service, once it is decided. */
   readonly statement?: Statement;
   /** Absent until somebody is asked. */
   readonly asked?: AskedApprovers;
+  /** Absent where no approvals are needed, and while the approvers could not be looked up. */
+  readonly called?: Called;
+  /** When its requester reminded the approvers, which is possible once. */
+  readonly remindedAt?: number;
   /** Absent while nobody looks. */
   readonly looking?: readonly Looking[];
   /** When the plan's next stage was asked for, or refused; absent until then, and where nothing follows. */
@@ -200,6 +233,8 @@ export interface Request {
   readonly says: string;
   /** Its secret values can't be decrypted with the store's key, so it can only be cancelled. Never stored. */
   readonly isUnreadable?: true;
+  /** When the access that it gave ends, for the messages about its end. Never stored. */
+  readonly accessUntil?: number;
 }
 
 /** Whether this step was approved with its run. It has no card; the run's message reports it. */

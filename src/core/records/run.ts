@@ -42,6 +42,8 @@ export interface Run {
   readonly standing: readonly number[];
   /** The newest results, for its message. */
   readonly recent: readonly Pick<StepResult, "name" | "role" | "outcome" | "says">[];
+  /** Names of the next few steps, for its message. After `trouble`, those that were skipped. */
+  readonly upcoming?: readonly string[];
   /** Names of the steps that failed. */
   readonly failed: readonly string[];
   /** The point in time that a step restored the data to. */

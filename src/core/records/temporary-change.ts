@@ -44,13 +44,3 @@ export interface TemporaryChange extends PlannedEnd {
   readonly drill?: PlannedDrill;
   readonly incident?: string;
 }
-
-export interface TemporaryChangeReads {
-  get(id: string): Promise<TemporaryChange | null>;
-  all(): Promise<readonly TemporaryChange[]>;
-}
-
-export interface TemporaryChangeWrites {
-  put(change: TemporaryChange): Promise<void>;
-  remove(id: string): Promise<void>;
-}

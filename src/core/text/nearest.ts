@@ -31,3 +31,7 @@ function distance(left: string, right: string): number {
   }
   return last[b.length] ?? 0;
 }
+
+/** One letter is wrong, missing or added, or two are swapped. */
+export const isOneEditApart = (left: string, right: string): boolean =>
+  Math.abs(left.length - right.length) <= 1 && distance(left, right) === 1;

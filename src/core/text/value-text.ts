@@ -1,14 +1,17 @@
 // Formats a metric value with three significant digits and its unit.
 
-export type Unit = "bytes" | "seconds" | "share" | "";
+/** A `share` of 1 and a `percent` of 100 are both written as 100 %. */
+export type Unit = "bytes" | "seconds" | "share" | "percent" | "";
 
 /**
  * Reads the unit from a metric's name; "" if a function removed the name. Source: prometheus.io/docs/practices/naming,
  * “Base units”.
  */
 export function unitOf(metric: string): Unit {
-  const unit = /_(bytes|seconds|ratio)$/.exec(metric)?.[1];
-  return unit === "ratio" ? "share" : unit === "bytes" || unit === "seconds" ? unit : "";
+  // A recording rule names its operations last: `job:request_failures:ratio_rate5m`.
+  if (/_ratio$|:ratio(?:_\w+)?$/.test(metric)) return "share";
+  const unit = /_(bytes|seconds|percent)$/.exec(metric)?.[1];
+  return unit === "percent" || unit === "bytes" || unit === "seconds" ? unit : "";
 }
 
 const units = [
@@ -25,6 +28,7 @@ export function valueText(value: number, unit: Unit): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "NaN" : value > 0 ? "+Inf" : "-Inf";
   if (unit === "bytes") return bytes(value);
   if (unit === "share") return `${digits(value * 100)} %`;
+  if (unit === "percent") return `${digits(value)} %`;
   if (unit === "seconds")
     return value !== 0 && Math.abs(value) < 1 ? `${digits(value * 1_000)} ms` : `${digits(value)} s`;
   // Counts are read as they are, as long as they are short.

@@ -2,11 +2,12 @@
 
 import type { Message } from "../messages/message.ts";
 import type { Ports } from "../ports/index.ts";
-import type { Form } from "../ports/surface.ts";
+import type { FieldOption, Form } from "../ports/surface.ts";
 import type { Draft } from "../records/plan.ts";
 import type { Refusal } from "../refusal.ts";
 import type { CommandContext, SystemPlace, TypedArgs } from "./context.ts";
 import type { ArgsOf, Params, Target } from "./params.ts";
+import type { Phrases } from "./phrases.ts";
 import type { ChangeTraits, OwnTraits, ReadTraits, VerbTraits } from "./verb-traits.ts";
 
 export type PortName = keyof Ports;
@@ -59,6 +60,8 @@ export interface ReadAction<P extends Params, N extends PortName, F> extends Act
    * waiting.
    */
   readonly ready?: (ports: Pick<Ports, N>, args: ArgsOf<P>, context: CommandContext) => Message | Refusal | null;
+  /** Pure. For a history: its revisions as the options of a form, newest first. */
+  readonly revisions?: (facts: F, now: number) => readonly FieldOption[];
   /** See `ChangeAction.settle`. */
   readonly settle?: (typed: TypedArgs, context: SettleContext) => TypedArgs | Refusal;
 }
@@ -144,6 +147,8 @@ export interface AnyAction extends VerbTraits {
   readonly asks?: readonly string[];
   /** Aliases that apply if its system is configured. Rules and the audit log use only its name. */
   readonly alsoTyped?: VerbAliases;
+  /** How people say it in their own words. */
+  readonly phrases?: readonly Phrases[];
   /** The title of its group. */
   readonly group?: string;
   readonly name: string;
@@ -159,6 +164,7 @@ export interface AnyAction extends VerbTraits {
   observe?(ports: Partial<Ports>, args: unknown, context: CommandContext): Promise<unknown>;
   answer?(facts: unknown, args: unknown, context: CommandContext): Message | Refusal;
   ready?(ports: Partial<Ports>, args: unknown, context: CommandContext): Message | Refusal | null;
+  revisions?(facts: unknown, now: number): readonly FieldOption[];
   decide?(facts: unknown, args: unknown, context: CommandContext): Draft | Refusal;
   settle?(typed: TypedArgs, context: SettleContext): TypedArgs | Refusal;
   run?(ports: Partial<Ports>, args: unknown, context: CommandContext): Promise<Message | Refusal>;

@@ -29,3 +29,6 @@ export function commandsAs(text: string, start: string): string {
 /** Escapes one of the bot's own commands as Slack would, so that `a < b > c` is not read as a link. */
 export const escapedText = (text: string): string =>
   text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+
+/** A verb's examples hold member ids so that they parse. People never type one: they pick the person after `@`. */
+export const shownExample = (example: string): string => example.replaceAll(/@U0[A-Z0-9]+/g, "@PERSON");

@@ -41,6 +41,8 @@ export interface CommandContext {
   readonly isShared?: boolean;
   /** The command came from a button, whose value anybody with the bot's token can forge. */
   readonly isPressed?: boolean;
+  /** An agent reads the answer. Programs parse its tables, so they keep their columns and are not laid out for a phone. */
+  readonly isForProgram?: boolean;
   /** The message that contains the command, or that a shortcut was used on. */
   readonly message?: ChatMessage;
   /** For a read that is a step of a run: what started the run. */

@@ -34,6 +34,8 @@ export interface Param<T> {
   readonly bare?: RegExp;
   /** For a flag: its value is a list with commas between, so repeating it adds to the list. */
   readonly isList?: true;
+  /** For a list: words that no other parameter takes are added to it if they are valid, as in `watch shop problems`. */
+  readonly takesLeftOver?: true;
   /** Hides what may be a credential, for the record of a command that was refused before its plan could tell. */
   readonly hide?: (text: string) => string;
   /** For `--cluster` and `--namespace`: the channel does not fill it in. */
@@ -47,6 +49,8 @@ export interface TargetSpec {
   readonly kinds: readonly string[];
   /** Further kinds, tried only if no object of `kinds` has the name. Without `kinds`: if no workload has it. */
   readonly otherwise?: readonly string[];
+  /** Further kinds, taken only if the kind is typed, so that no bare name means another object than it did. */
+  readonly withKind?: readonly string[];
   /**
    * `object-or-scope` also accepts a namespace or a cluster. `place` accepts only those, and the requester need not be
    * able to see them.
@@ -58,6 +62,8 @@ export interface TargetSpec {
   readonly mayBeGone?: true;
   /** In `staging/checkout`, the first part may be a cluster as well as a namespace. */
   readonly mayBeginWithCluster?: true;
+  /** `--cluster` may name several, or `all`. The target is that of the first which has it. */
+  readonly isInSeveralClusters?: true;
   /** Names a raw-text parameter whose last word is this target, if that word names one. Quoted text stays text. */
   readonly endsText?: string;
   /** Names a parameter in another language. If that is one plain word, this target follows it: `errors checkout`. */
@@ -169,7 +175,7 @@ export function target(spec: TargetSpec & { readonly summary: string }): Param<O
 
 /** One object, a namespace, a cluster or everything. */
 export function scope(
-  spec: Pick<TargetSpec, "isTypedOnly" | "endsText" | "otherwise" | "afterName"> & ScopeHelp,
+  spec: Pick<TargetSpec, "isTypedOnly" | "endsText" | "otherwise" | "afterName" | "isInSeveralClusters"> & ScopeHelp,
 ): Param<Target> {
   return resolved<Target>({ ...spec, kinds: spec.kinds ?? [], scope: "object-or-scope" }, true);
 }
@@ -195,9 +201,11 @@ function resolved<T>(spec: TargetSpec & { readonly summary: string }, isOptional
       scope: spec.scope,
       ...(spec.isTypedOnly === undefined ? {} : { isTypedOnly: spec.isTypedOnly }),
       ...(spec.otherwise === undefined ? {} : { otherwise: spec.otherwise }),
+      ...(spec.withKind === undefined ? {} : { withKind: spec.withKind }),
       ...(spec.endsText === undefined ? {} : { endsText: spec.endsText }),
       ...(spec.afterName === undefined ? {} : { afterName: spec.afterName }),
       ...(spec.mayBeginWithCluster === undefined ? {} : { mayBeginWithCluster: spec.mayBeginWithCluster }),
+      ...(spec.isInSeveralClusters && { isInSeveralClusters: true }),
       ...(spec.mayBeGone === undefined ? {} : { mayBeGone: spec.mayBeGone }),
     },
     read: () => {

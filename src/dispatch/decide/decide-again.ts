@@ -11,6 +11,7 @@ import type { Deps } from "../deps.ts";
 import { verbOf } from "../hooks.ts";
 import { questionAbout } from "../plan/question.ts";
 import { decideNow, type FreezeOptions } from "./decide-now.ts";
+import { asApprovedUndo, checkDemandedUndo } from "./demanded-undo.ts";
 import { requesterOf } from "./requester.ts";
 import { requestedIn, withIncidents } from "./with-incidents.ts";
 
@@ -43,6 +44,10 @@ export async function decideAgain(
     runbook: request.under?.runbook,
   });
   const question = await withIncidents(deps, about, requestedIn(request));
-  const decision = isRefusal(question) ? question : await decideNow(deps, question, how);
-  return !isRefusal(decision) && isApprovedWithRun(request) ? withVotesOf(request.under, decision) : decision;
+  if (isRefusal(question)) return question;
+  const decision = await decideNow(deps, question, how);
+  if (request.undoes !== undefined) return asApprovedUndo(deps, request.undoes, decision);
+  if (isRefusal(decision) || decision.kind === "deny") return decision;
+  const lacking = checkDemandedUndo(deps.policy(), question, whole);
+  return lacking ?? (isApprovedWithRun(request) ? withVotesOf(request.under, decision) : decision);
 }

@@ -111,6 +111,20 @@ export async function candidatesOf(
   return [...known.values()];
 }
 
+/** Adds these people. Where anybody may approve, they can be in no group that the requirement names. */
+export async function withCandidates(
+  people: People,
+  candidates: readonly Candidate[],
+  userIds: readonly string[],
+): Promise<readonly Candidate[]> {
+  const known = new Set(candidates.map(({ person }) => person.userId));
+  const others = await Promise.all(userIds.filter((userId) => !known.has(userId)).map((one) => people.person(one)));
+  return [
+    ...candidates,
+    ...others.flatMap((one) => (isRefusal(one) ? [] : { person: refOf(one), ...eligibilityOf(one) })),
+  ];
+}
+
 /** Lists everybody who could ever vote, including those who only have to sign in again. */
 export async function votersFor(people: People, requirement: Requirement): Promise<readonly Voter[] | Refusal> {
   const candidates = await candidatesFor(people, requirement);

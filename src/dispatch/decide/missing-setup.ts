@@ -2,6 +2,7 @@
 
 import { rulesLettingIn } from "../../approvals/policy/may-ever.ts";
 import type { Config } from "../../core/config/config.ts";
+import { watchRule } from "../../core/records/watch.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { noSignInHint } from "../../core/text/no-sign-in.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -9,8 +10,17 @@ import { clusterIn } from "../../core/verbs/params.ts";
 import type { Deps } from "../deps.ts";
 import type { Invoked } from "../parse/invoke.ts";
 
-export function withSetupHint(config: Config, { kind }: Pick<AnyAction, "kind">, refusal: Refusal): Refusal {
+export function withSetupHint(
+  config: Config,
+  { kind, name }: Pick<AnyAction, "kind" | "name">,
+  refusal: Refusal,
+): Refusal {
   const { code, message, hint, byOthers } = refusal;
+  if (code === "no-rule" && name === "watch" && byOthers !== true)
+    return {
+      ...refusal,
+      hint: `Only a rule that names the verb allows it. The bot's admin can add ${watchRule}`,
+    };
   if (code === "not-linked" && config.identity === null && hint.includes("/ops login"))
     return refuse(code, message, noSignInHint);
   if (

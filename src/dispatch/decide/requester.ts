@@ -19,9 +19,13 @@ export async function requesterOf(
   const self = await deps.people.person(requester.userId);
   const found = isRefusal(self) ? self : { ...self, ...agentIn(requester) };
   if (isRefusal(found) || under === undefined) return found;
-  const { isLapsed, lapsedGroups = [], unknownGroups: _, ...known } = found;
-  const person = isLapsed === true ? { ...known, groups: [...known.groups, ...lapsedGroups] } : found;
-  return checkSamePerson(requester, found) ?? asAccount(deps, person, under.account);
+  return checkSamePerson(requester, found) ?? asAccount(deps, withLastGroups(found), under.account);
+}
+
+/** The person with the groups of their last sign-in, if that has expired. */
+export function withLastGroups(person: Person): Person {
+  const { isLapsed, lapsedGroups = [], unknownGroups: _, ...known } = person;
+  return isLapsed === true ? { ...known, groups: [...known.groups, ...lapsedGroups] } : person;
 }
 
 export function checkSamePerson(requester: PersonRef, now: Person): Refusal | null {

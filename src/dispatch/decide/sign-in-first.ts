@@ -3,6 +3,9 @@ import type { Reply } from "../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 
+const saidAlready =
+  / ?(?:You are not signed in\.|Type `\/ops login`, then try again\.|To sign in(?::|, type) `\/ops login`)/g;
+
 /** The reply to a command of this account. */
 export async function signInFirst(deps: Pick<Deps, "config" | "people">, userId: string, reply: Reply): Promise<Reply> {
   if (reply.kind !== "refusal" || !mayBeWhy(deps, reply.refusal)) return reply;
@@ -11,7 +14,8 @@ export async function signInFirst(deps: Pick<Deps, "config" | "people">, userId:
   const { code, message, hint, choices } = reply.refusal;
   const says = "You are not signed in. Type `/ops login`, then try again.";
   // A person's own rights come with the sign-in, so the hint to ask for rights is left out.
-  const why = code === "cluster-forbids" ? message : `${message} ${hint}`;
+  const why = (code === "cluster-forbids" ? message : `${message} ${hint}`).replaceAll(saidAlready, "").trim();
+  if (why === "") return reply;
   return { kind: "refusal", refusal: refuse("not-linked", says, why, choices) };
 }
 

@@ -12,7 +12,6 @@ import {
 import { changeView } from "../../changes/view.ts";
 import { parseRequestId, type RequestId } from "../../core/ids.ts";
 import { isHuman, type Person } from "../../core/person.ts";
-import type { Question } from "../../core/policy/policy.ts";
 import type {
   BreakGlassAttempt,
   BreakGlassOffer,
@@ -26,9 +25,9 @@ import { activeBreakGlassUse, isOver, type Request } from "../../core/records/re
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { decideAgain } from "../decide/decide-again.ts";
+import { breakGlassQuestion } from "../decide/recheck-break-glass.ts";
 import type { Deps } from "../deps.ts";
 import { checkMayWrite } from "../execute/may-write.ts";
-import { questionAbout } from "../plan/question.ts";
 import { offerMessage } from "../render/break-glass.ts";
 import { transition } from "../request/transition.ts";
 import { isVoteToken, voteToken } from "../vote/vote-token.ts";
@@ -77,7 +76,7 @@ async function breakable(deps: Deps, id: RequestId, by: Person): Promise<Breakab
   if (isOver(request))
     return refuse("request-over", `${id} has already ended: ${formatRequestEnd(request)}.`, requestAgainHint(request));
   const rule = deps.policy().breakGlass;
-  const question = await questionFor(deps, request, by);
+  const question = await breakGlassQuestion(deps, request, by);
   if (isRefusal(question)) return question;
   const refusal = checkBreakGlass(rule, { request, by, question });
   if (refusal !== null || rule === undefined) return refusal ?? breakGlassNotSetUp();
@@ -113,13 +112,6 @@ async function checkNotBlocked(deps: Deps, request: Request, rule: BreakGlass): 
       `Break-glass only replaces missing approvals. See why it is refused: \`/ops why ${request.id}\``,
     );
   return checkMayWrite(deps, request, { throughFreezes: rule.throughFreezes });
-}
-
-function questionFor(deps: Deps, request: Request, person: Person): Promise<Question | Refusal> {
-  const { verb } = request.invocation;
-  const action = deps.verbs.get(verb) ?? { name: verb, kind: "change" as const, params: {} };
-  const asked = { person, now: deps.clock.now(), dryRun: false };
-  return questionAbout(deps, { action, invocation: request.invocation }, request.plan, asked);
 }
 
 /** The name to type as confirmation: the object's or the setting's, or the cluster's if there are several objects. */
@@ -174,23 +166,6 @@ function notConfirmed(deps: Deps, request: Request, { by, token, typed }: BreakG
     `Nothing was started: you typed “${typed.id}” and “${typed.target}” instead of “${request.id}” and “${target}”.`,
     again,
   );
-}
-
-/** Checks at execution that the person who used break-glass still may, under the current policy. */
-export async function recheckBreakGlass(deps: Deps, request: Request, plan: Plan): Promise<Refusal | null> {
-  const glass = activeBreakGlassUse(request);
-  const none = refuse(
-    "breakglass-forbidden",
-    `${request.id} changed after break-glass was used on it.`,
-    `Read the new plan and use it again: \`/ops breakglass ${request.id} because …\``,
-  );
-  if (glass === null) return none;
-  const by = await deps.people.person(glass.by.userId);
-  if (isRefusal(by)) return by;
-  if (!isHuman(by, glass.by.human)) return none;
-  const planned = { ...request, plan };
-  const question = await questionFor(deps, planned, by);
-  return isRefusal(question) ? question : checkBreakGlass(deps.policy().breakGlass, { request: planned, by, question });
 }
 
 /** True only if the policy allowed it at the time of the use, and still does. */

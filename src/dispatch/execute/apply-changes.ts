@@ -5,6 +5,7 @@ import { fullName, isEviction } from "../../core/kube/kube.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type PlannedChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
+import { writtenAsApproved } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { clusterConfig } from "../deps.ts";
 import { goesThroughFreezes } from "../emergencies/break-glass.ts";
@@ -211,7 +212,7 @@ async function settle(
   }
   const { resourceVersion, auditId } = result;
   if (result.kind === "written") {
-    const says = isEviction(one.change.call) ? "Evicted." : "Written as approved.";
+    const says = isEviction(one.change.call) ? "Evicted." : writtenAsApproved;
     const step = await recordChangeStep(acting, request, one, { state: "written", says, resourceVersion, auditId });
     if (isRefusal(step)) return lostOrHalted(step);
     await finishChange(acting, request, one);

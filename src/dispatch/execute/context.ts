@@ -7,6 +7,7 @@ import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
+import { checkUndoFits } from "../auto-undo/check.ts";
 import { checkSamePerson, requesterOf } from "../decide/requester.ts";
 import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { verbOf } from "../hooks.ts";
@@ -63,7 +64,7 @@ export async function planAgain(acting: ExecutionContext, request: Request): Pro
     );
   const invoked = await invokeAgain(acting.clusters, action, request.invocation);
   if (isRefusal(invoked)) return invoked;
-  return preparePlan(deps, acting.portsFor(requester, action), {
+  const plan = await preparePlan(deps, acting.portsFor(requester, action), {
     action,
     args: invoked.args,
     commandContext: {
@@ -73,6 +74,8 @@ export async function planAgain(acting: ExecutionContext, request: Request): Pro
     },
     digestKey: request.digestKey,
   });
+  // After the plan, so that a change in between is either seen here or fails the plan's guard.
+  return (request.undoes && (await checkUndoFits(acting.clusters, request.plan, request.undoes.left))) ?? plan;
 }
 
 /** Returns why nothing more may be sent for this request, or null. Called before each unsent change. */

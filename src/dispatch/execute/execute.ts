@@ -13,10 +13,11 @@ import { requestEvent } from "../audit-events.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import { denied } from "../decide/denied.ts";
 import { incidentGuard } from "../decide/incident-guard.ts";
+import { recheckBreakGlass } from "../decide/recheck-break-glass.ts";
 import { refreshIdentities } from "../decide/refresh-identities.ts";
 import { checkSamePolicy } from "../decide/same-policy.ts";
 import type { Deps } from "../deps.ts";
-import { goesThroughFreezes, recheckBreakGlass } from "../emergencies/break-glass.ts";
+import { goesThroughFreezes } from "../emergencies/break-glass.ts";
 import type { ApplyOutcome, ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { checkStart } from "../hooks.ts";
 import { versionMismatch } from "../known-version.ts";
@@ -101,7 +102,8 @@ async function later(deps: Deps, request: Request, says: string): Promise<JobOut
 }
 
 /** Verbs that stop a release end the watching of an earlier result on the same object. */
-async function interrupt(executing: ExecutionDeps, request: Request): Promise<void> {
+export async function interrupt(executing: ExecutionDeps, request: Request): Promise<void> {
+  if (request.undoes !== undefined) return supersedeWatchers(executing, request, [request.undoes.request]);
   const { verb } = request.plan.typedAs ?? request.invocation;
   if (executing.deps.verbs.get(verb)?.stops !== true) return;
   for (const key of changedObjects(request.plan.changes).map(fullName)) {
@@ -148,6 +150,7 @@ async function replanAndClaim(acting: ExecutionContext, request: Request): Promi
   }
   const glass = activeBreakGlassUse(request) === null ? undefined : await recheckBreakGlass(deps, request, plan);
   if (glass?.code === "identity-unknown") return glass;
+  const afterChange = await acting.checks.noteBefore(request, plan, requester);
   return transition(
     deps,
     request.id,
@@ -159,7 +162,9 @@ async function replanAndClaim(acting: ExecutionContext, request: Request): Promi
       decision,
       drift: planDrift(request.plan, plan),
       ...(glass === undefined ? {} : { glass }),
+      ...(afterChange && { afterChange }),
       ...(syncOf(plan) === null ? {} : { as: requester }),
+      ...(plan.undoIfWorse === undefined ? {} : { left: plan.undoIfWorse.left }),
     },
     {
       byUserId: request.requester.userId,

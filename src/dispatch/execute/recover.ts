@@ -9,12 +9,14 @@ import { releaseIn } from "../../core/records/helm.ts";
 import { changesOnlySettings, objectChanges } from "../../core/records/plan.ts";
 import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { checkUndoFits } from "../auto-undo/check.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import { denied } from "../decide/denied.ts";
 import { lookUpVoters } from "../decide/eligibility.ts";
+import { recheckBreakGlass } from "../decide/recheck-break-glass.ts";
 import { refreshIdentities } from "../decide/refresh-identities.ts";
 import { clusterConfig, type Deps } from "../deps.ts";
-import { goesThroughFreezes, recheckBreakGlass } from "../emergencies/break-glass.ts";
+import { goesThroughFreezes } from "../emergencies/break-glass.ts";
 import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { checkStart } from "../hooks.ts";
 import { versionMismatch } from "../known-version.ts";
@@ -23,7 +25,7 @@ import { haltFor } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
 import { applyChanges } from "./apply-changes.ts";
 import { actAs, type JobOutcome, leaseMs } from "./context.ts";
-import { finishExecution } from "./execute.ts";
+import { finishExecution, interrupt } from "./execute.ts";
 import { checkMayWrite } from "./may-write.ts";
 import type { MustLeave } from "./shutdown.ts";
 import { startVerification } from "./verify.ts";
@@ -63,10 +65,13 @@ export async function recover(executing: ExecutionDeps, id: RequestId, mustLeave
     return { kind: "done" };
   }
   refreshIdentities(deps, taken);
+  const { undoes } = taken;
+  if (undoes !== undefined) await interrupt(executing, taken);
   const carried = await applyChanges(acting, taken, {
     holder,
     mustLeave,
-    maySend: (now) => checkStillAllowed(deps, now),
+    maySend: async (now) =>
+      (await checkStillAllowed(deps, now)) ?? (undoes ? checkUndoFits(acting.clusters, now.plan, undoes.left) : null),
   });
   await finishExecution(acting, taken, { holder, carried });
   return { kind: "done" };

@@ -69,6 +69,7 @@ async function verify(acting: ExecutionContext, verifying: Verifying): Promise<v
     late.abort();
   };
   const beating = keepLeaseAlive(deps, request, { holder, signal: stop, lost });
+  if (request.afterChange !== undefined) acting.checks.start(request, stop);
   let tookTooLong = false;
   let outcomes: readonly GoalOutcome[] = [];
   try {
@@ -105,6 +106,7 @@ async function verify(acting: ExecutionContext, verifying: Verifying): Promise<v
       },
     },
   );
+  if (!isRefusal(ended) && ended.afterChange !== undefined) acting.checks.start(ended);
   if (isRefusal(ended) && ended.code !== "request-over")
     deps.log.warn("the end of a request was not recorded", { request: request.id, says: ended.message });
 }
@@ -253,7 +255,9 @@ async function watchStatefulSet(
 function settingGoal({ setting, item, value }: Extract<Goal, { kind: "setting" }>, now: Json): GoalOutcome {
   if (isHalt(setting) || item !== undefined) {
     const on = (item === undefined ? now : entryOf(now, item)) !== null;
-    return { kind: on === value ? "reached" : "failed", says: `${item ?? setting} is ${on ? "on" : "off"}.` };
+    const halt = `The halt of ${setting === "halted" ? "all changes" : "agents"} is ${on ? "in force" : "lifted"}.`;
+    const says = item === undefined ? halt : `${item} is ${on ? "on" : "off"}.`;
+    return { kind: on === value ? "reached" : "failed", says };
   }
   const digest = textAt(now, "digest");
   if (digest === value) return { kind: "reached", says: `The active ${setting} is ${digest}.` };
@@ -318,8 +322,9 @@ export async function supersedeWatchers(
   by: Request,
   ids: readonly RequestId[],
 ): Promise<void> {
+  const verb = by.undoes === undefined ? by.invocation.verb : "undo";
   for (const id of ids) {
-    const ended = await transition(executing.deps, id, { kind: "supersede", verb: by.invocation.verb, request: by.id });
+    const ended = await transition(executing.deps, id, { kind: "supersede", verb, request: by.id });
     if (!isRefusal(ended)) stopWatching(executing.watchers, id);
   }
 }

@@ -8,7 +8,7 @@ import type { Target } from "../../core/verbs/params.ts";
 import { isBuiltInKind, meansNamespace } from "./kind-names.ts";
 import { noSuchCluster } from "./not-found.ts";
 import { readTarget } from "./target.ts";
-import type { TargetQuery } from "./target-query.ts";
+import { shownNamespaces, type TargetQuery } from "./target-query.ts";
 
 /** The typed cluster and namespace; null where none was typed. */
 interface TypedScope {
@@ -109,7 +109,7 @@ async function noSuchNamespace(
   for (const cluster of among) {
     const seen = await clusters.get(cluster)?.namespaces();
     if (seen === undefined || isRefusal(seen)) continue;
-    near.push(...nearest(namespace, seen).map((one) => `${cluster}:${one}/`));
+    near.push(...nearest(namespace, shownNamespaces(wanted, cluster, seen)).map((one) => `${cluster}:${one}/`));
   }
   return refuse(
     "no-such-namespace",

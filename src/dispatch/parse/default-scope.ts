@@ -7,6 +7,7 @@ import { serviceText } from "../../core/records/incident.ts";
 import { changedObjects } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
+import type { Parsed } from "./parsed.ts";
 import type { DefaultScope } from "./target-query.ts";
 
 export async function defaultScopeOf(
@@ -37,6 +38,26 @@ export function channelDefaults(
     ({ channel }) => channel === channelId || channel.replace(/^#/, "") === channelName,
   );
   return { cluster: found?.cluster ?? null, namespace: found?.namespace ?? null };
+}
+
+/** In a card's thread, a verb that takes a request and is given none takes the card's. */
+export async function withThreadRequest(
+  { store }: Pick<Deps, "store">,
+  { channelId, threadTs }: Pick<Origin, "channelId" | "threadTs">,
+  parsed: Parsed,
+): Promise<Parsed> {
+  if (threadTs === null) return parsed;
+  const params = Object.entries(parsed.action.params);
+  const key = params.find(([, { usage }]) => usage === "REQUEST")?.[0];
+  if (key === undefined) return parsed;
+  const word = parsed.typed[key];
+  // In `cancel because it is wrong`, the first word of the reason stands where the id would.
+  const rest = word?.toLowerCase() === "because" ? params.find(([, { place }]) => place === "rest")?.[0] : undefined;
+  if (word !== undefined && rest === undefined) return parsed;
+  const [request] = await store.requests.list({ cardChannel: channelId, cardTs: threadTs, limit: 1 });
+  if (request === undefined) return parsed;
+  const reason = rest === undefined ? {} : { [rest]: `${word} ${parsed.typed[rest] ?? ""}`.trim() };
+  return { ...parsed, typed: { ...parsed.typed, ...reason, [key]: request.id } };
 }
 
 /** Finds the request whose card or command message starts the thread. */

@@ -12,6 +12,7 @@ import { commandText } from "./command-text.ts";
 import { backToText, isText } from "./last-word.ts";
 import type { Parsed } from "./parsed.ts";
 import { resolveTarget } from "./resolve.ts";
+import { resolveInClusters } from "./several-clusters.ts";
 import { readTarget } from "./target.ts";
 import type { DefaultScope } from "./target-query.ts";
 import { exampleText, formatMissingArgument, type Incomplete, needsTarget, withWholeCommand } from "./whole-command.ts";
@@ -37,7 +38,8 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
       if (fromPlace !== null) typed[key] = fromPlace;
     }
     if (param.target === undefined) continue;
-    const find = param.target.scope === "place" ? findAccessScope : resolveTarget;
+    const resolve = param.target.isInSeveralClusters ? resolveInClusters : resolveTarget;
+    const find = param.target.scope === "place" ? findAccessScope : resolve;
     const wanted = {
       verb: parsed.action.name,
       text: typed[key],

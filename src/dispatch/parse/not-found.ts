@@ -10,7 +10,7 @@ import { findRollouts } from "../../kubernetes/live/rollouts.ts";
 import { isGenerated } from "../../kubernetes/pod-names.ts";
 import { isPodKind } from "./kind-names.ts";
 import type { TargetParts } from "./target.ts";
-import type { TargetQuery } from "./target-query.ts";
+import { shownNamespaces, shownObjects, type TargetQuery } from "./target-query.ts";
 
 /** So many choices fit a menu that somebody reads. */
 const maxChoices = 20;
@@ -34,7 +34,9 @@ export function noSuchNamespace(
 ): Refusal {
   const clusters = [...known.keys()];
   const scopes = clusters.flatMap((cluster) =>
-    nearest(name, known.get(cluster) ?? [], 3).map((namespace) => `${cluster}:${namespace}/`),
+    nearest(name, shownNamespaces(wanted, cluster, known.get(cluster) ?? []), 3).map(
+      (namespace) => `${cluster}:${namespace}/`,
+    ),
   );
   const isScope = wanted.spec.scope === "object-or-scope";
   const rest = isScope ? "" : (wanted.text ?? "").replace(/^[^:/]+:/, "").replace(`${name}/`, "");
@@ -52,12 +54,13 @@ export function wrongKind(wanted: TargetQuery, resource: string): Refusal {
 }
 
 /** `what` says what they have in common. */
-export function ambiguous(wanted: TargetQuery, what: string, found: readonly ObjectRef[]): Refusal {
+export function ambiguous(wanted: TargetQuery, what: string, all: readonly ObjectRef[]): Refusal {
+  const found = shownObjects(wanted, all);
   const more = found.length > maxChoices ? ` The first ${maxChoices} are listed.` : "";
   return refuse(
     "ambiguous-target",
-    what,
-    `Choose one, or type its full name.${more}`,
+    found.length === all.length ? what : "The name alone is not enough.",
+    found.length === 0 ? "Write it as CLUSTER:NAMESPACE/KIND/NAME." : `Choose one, or type its full name.${more}`,
     choices(wanted, found.slice(0, maxChoices)),
   );
 }
@@ -86,10 +89,12 @@ export async function notFound(
   const { candidates } = seen;
   const namespace = await missingNamespace(clusters, wanted, parts, candidates);
   if (namespace !== null) return namespace;
-  const other = (await workloadsIn(clusters, parts, candidates)).find((object) => object.name === parts.name);
+  const namesakes = (await workloadsIn(clusters, parts, candidates)).filter((object) => object.name === parts.name);
+  const [other] = shownObjects(wanted, namesakes);
   if (other !== undefined && parts.kind === null) return notOfKind(wanted, other);
   const known = wanted.spec.scope === "object-or-scope" && parts.namespace === null && parts.kind === null;
-  const near = seen.near.length > 0 ? seen.near : await similar(clusters, wanted, parts, candidates);
+  const begun = shownObjects(wanted, seen.near);
+  const near = begun.length > 0 ? begun : await similar(clusters, wanted, parts, candidates);
   const names = near.slice(0, maxSuggestions);
   const where = candidates.map((info) => info.name + (parts.namespace === null ? "" : `:${parts.namespace}/`));
   const [onlyKind, ...otherKinds] = wanted.spec.kinds.map(withoutGroup);
@@ -151,7 +156,10 @@ async function similar(
   const rollouts = await Promise.all(searched.map(({ name }) => findRollouts(clusters.get(name), words)));
   const objects = [...new Map([...workloads, ...rollouts.flat()].map((one) => [fullName(one), one])).values()];
   const names = nearest(parts.name ?? "", [...new Set(objects.map((object) => object.name))], maxSuggestions);
-  return names.flatMap((name) => objects.filter((object) => object.name === name));
+  return shownObjects(
+    wanted,
+    names.flatMap((name) => objects.filter((object) => object.name === name)),
+  );
 }
 
 async function workloadsIn(

@@ -40,7 +40,18 @@ export function assignPositionalArgs(
     const word = param.place === "target" ? takeTarget(left, needed) : left.shift();
     if (word !== undefined) typed[key] = word;
   }
-  return left.length === 0 ? typed : tooMany(action, { typed, place }, left);
+  return left.length === 0 || addToList(action, typed, left) ? typed : tooMany(action, { typed, place }, left);
+}
+
+/** Returns whether the verb has a list that took the words. */
+function addToList({ params }: AnyAction, typed: Record<string, string>, words: readonly string[]): boolean {
+  const [key, param] = Object.entries(params).find(([, { takesLeftOver }]) => takesLeftOver) ?? [];
+  if (key === undefined || param === undefined) return false;
+  const items = [typed[key] ?? "", ...words].flatMap((word) => word.split(","));
+  const list = items.filter((item) => !/^(?:and)?$/i.test(item)).join();
+  if (isRefusal(param.read(list))) return false;
+  typed[key] = list;
+  return true;
 }
 
 /** In the kind of quotes that the value does not close. */
@@ -72,7 +83,9 @@ function takeSaid(action: AnyAction, typed: Record<string, string>, words: reado
     if (at === -1 || at + 1 >= left.length || Object.hasOwn(typed, key)) continue;
     const rest = left.splice(at).slice(1);
     const word = param.place === "target" ? takeTarget(rest, 0) : rest.shift();
-    if (word !== undefined) typed[key] = word;
+    // In `watch shop for problems`, the keyword is only English.
+    const isOfList = word !== undefined && param.place === "flag" && isRefusal(param.read(word));
+    if (word !== undefined && !(isOfList && addToList(action, typed, [word]))) typed[key] = word;
     left.push(...rest);
   }
   return left;

@@ -3,6 +3,7 @@
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
+import { noUndoOfVerb } from "../../core/verbs/undo-if-worse.ts";
 import { flagHabits } from "./habits.ts";
 import { commonFlags, flagName, placeholderOf } from "./usage.ts";
 
@@ -53,6 +54,9 @@ export function readFlags(
     const match = flagPattern.exec(word);
     const isText = match === null || (unknown === "known-only" && match[1] === undefined);
     const spec = isText ? null : specOf(action, match);
+    // Also after `because`: nobody must think that a change undoes itself when it does not.
+    if (!isText && spec === null && action.kind === "change" && match[1]?.toLowerCase() === "undo-if-worse")
+      return noUndoOfVerb(action);
     if (isText || (spec === null && unknown === "known-only")) {
       left.push(word);
       continue;

@@ -88,6 +88,10 @@ function fits(object: Pick<ObjectRef, "kind">, spec: TargetSpec): boolean {
   return spec.kinds.length === 0 || [...spec.kinds, ...otherKindsOf(spec)].includes(resourceName(object));
 }
 
+/** Whether the verb takes the object if its kind is typed. */
+export const fitsWithKind = (object: Pick<ObjectRef, "kind">, spec: TargetSpec): boolean =>
+  fits(object, spec) || spec.withKind?.includes(resourceName(object)) === true;
+
 function otherKindsOf(spec: TargetSpec): readonly string[] {
   const all = new Set([...(spec.otherwise ?? []), ...(takesRollouts(spec) ? [rolloutResource] : [])]);
   return [...all].filter((resource) => !spec.kinds.includes(resource));
@@ -210,7 +214,7 @@ async function findIn(
     const kind = await cluster.kindOf(parts.kind);
     if (isRefusal(kind)) return withKindChoices(kind, (word) => wanted.commandWith(inFull(cluster, parts, word)));
     const resource = resourceName({ kind });
-    if (!fits({ kind }, wanted.spec)) return wrongKind(wanted, resource);
+    if (!fitsWithKind({ kind }, wanted.spec)) return wrongKind(wanted, resource);
     const isPlain = !parts.kind.includes(".") && kinds.length === 0;
     kinds = [resource, ...(isPlain ? await namesakesOf(cluster, kind) : [])];
   }

@@ -6,7 +6,7 @@ import type { Target } from "../../core/verbs/params.ts";
 import { meansNamespace } from "./kind-names.ts";
 import { noSuchNamespace } from "./not-found.ts";
 import type { TargetParts } from "./target.ts";
-import type { TargetQuery } from "./target-query.ts";
+import { shownNamespaces, type TargetQuery } from "./target-query.ts";
 
 /** null when the words mean an object. A single word may name a cluster or a namespace: those come before workloads. */
 export async function findScope(
@@ -85,10 +85,16 @@ async function clustersWith(
 function oneOf(wanted: TargetQuery, namespace: string, having: readonly string[]): Target | Refusal {
   const [only] = having;
   if (having.length === 1 && only !== undefined) return { kind: "namespace", cluster: only, namespace };
-  const scopes = having.map((cluster) => `${cluster}:${namespace}/`);
+  const scopes = having.flatMap((cluster) =>
+    shownNamespaces(wanted, cluster, [namespace]).map((one) => `${cluster}:${one}/`),
+  );
+  if (scopes.length === 0)
+    return refuse("ambiguous-target", "The name alone is not enough.", "Write it as CLUSTER:NAMESPACE/.");
   return refuse(
     "ambiguous-target",
-    `${having.length} clusters have a namespace “${namespace}”.`,
+    scopes.length < having.length
+      ? "The name alone is not enough."
+      : `${having.length} clusters have a namespace “${namespace}”.`,
     "Choose one.",
     scopes.map((scope) => ({ label: scope, command: wanted.commandWith(scope) })),
   );

@@ -1,5 +1,6 @@
 // Checks whether a command may be a step of a runbook or a schedule.
 
+import { undoIfWorseParam } from "../../core/records/auto-undo.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Automation } from "../../core/verbs/verb-traits.ts";
 import { isBuiltInKind } from "./kind-names.ts";
@@ -17,6 +18,12 @@ export function stepCommand(text: string, verbs: Verbs, by: Automation = "runboo
     return refuse("bad-argument", `“${name}” can't run in a runbook or a schedule.`, `A person must type it. ${usage}`);
   if (parsed.dryRun)
     return refuse("bad-argument", `With --dry-run, “${name}” would change nothing.`, `Leave it out. ${usage}`);
+  if (undoIfWorseParam in parsed.typed)
+    return refuse(
+      "no-exact-undo",
+      "A step can't have --undo-if-worse: only its run undoes it.",
+      `Leave it out. ${usage}`,
+    );
   const wrong = wrongWord(parsed);
   return wrong === null ? parsed : refuse(wrong.code, wrong.message, usage);
 }

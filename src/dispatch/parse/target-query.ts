@@ -1,6 +1,6 @@
 // Defines what is known about a target before it is resolved.
 import type { ObjectRef } from "../../core/kube/kube.ts";
-import type { TargetSpec } from "../../core/verbs/params.ts";
+import type { Target, TargetSpec } from "../../core/verbs/params.ts";
 
 /** The defaults that the thread, incident or channel adds to a command. */
 export interface DefaultScope {
@@ -10,6 +10,8 @@ export interface DefaultScope {
   readonly service?: string;
   readonly cluster: string | null;
   readonly namespace: string | null;
+  /** Whether the policy lets the reader see this name in a menu or a suggestion. Absent where RBAC alone decides. */
+  readonly mayShow?: (target: Target) => boolean;
 }
 
 export interface TargetQuery {
@@ -22,3 +24,13 @@ export interface TargetQuery {
   /** The whole command with the target left open, for choices. */
   readonly commandWith: (target: string) => string;
 }
+
+export const shownObjects = ({ context }: TargetQuery, objects: readonly ObjectRef[]): readonly ObjectRef[] =>
+  objects.filter((object) => context.mayShow?.({ kind: "object", object }) ?? true);
+
+export const shownNamespaces = (
+  { context }: TargetQuery,
+  cluster: string,
+  names: readonly string[],
+): readonly string[] =>
+  names.filter((namespace) => context.mayShow?.({ kind: "namespace", cluster, namespace }) ?? true);

@@ -2,6 +2,7 @@
 
 import type { VerbEntry } from "../../core/ports/requests.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
+import { shownExample } from "../../core/verbs/command-text.ts";
 import type { Param } from "../../core/verbs/params.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
 
@@ -48,6 +49,16 @@ function usageWord(key: string, param: Param<unknown>): string {
   }
 }
 
+/** The words of its phrases, without the samples' notation. */
+function keywordsOf({ phrases = [] }: AnyAction): string {
+  const texts = phrases.flatMap(({ synonyms = "", samples = [], statements = [] }) => [
+    synonyms,
+    ...samples,
+    ...statements,
+  ]);
+  return texts.join(" ").replaceAll(/!\S+|[^a-z]/g, " ");
+}
+
 export function entryOf(action: AnyAction): VerbEntry {
   const own = Object.entries(action.params)
     .filter(([, param]) => param.place === "flag" || param.place === "switch")
@@ -60,8 +71,11 @@ export function entryOf(action: AnyAction): VerbEntry {
     ...(action.asks === undefined ? {} : { asks: action.asks }),
     kind: action.kind,
     summary: action.summary,
+    get keywords() {
+      return keywordsOf(action);
+    },
     usage: usageOf(action),
     flags: [...own, ...commonFlags[action.kind]],
-    examples: action.examples,
+    examples: action.examples.map(shownExample),
   };
 }

@@ -2,7 +2,7 @@
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { commandsIn } from "../../core/verbs/command-text.ts";
+import { commandsIn, shownExample } from "../../core/verbs/command-text.ts";
 import type { Param } from "../../core/verbs/params.ts";
 import { commandText } from "./command-text.ts";
 import { isBuiltInKind } from "./kind-names.ts";
@@ -47,7 +47,7 @@ export function exampleText(said: Incomplete): string {
   const [example] = action.examples;
   const isBare = Object.keys(typed).length === 0 && cluster === null && namespace === null;
   // Where nothing was typed, an example that is whole: `metrics errors` alone would be refused again.
-  return `Example: ${isBare && example !== undefined ? `\`/ops ${example}\`` : wholeCommand(said)}`;
+  return `Example: ${isBare && example !== undefined ? `\`/ops ${shownExample(example)}\`` : wholeCommand(said)}`;
 }
 
 /** Adds the command as typed to the refusal, with a placeholder for the wrong value, so that no guess is pasted. */
@@ -78,11 +78,11 @@ function wholeCommand(said: Incomplete, instead: Readonly<Record<string, string>
 const isNeeded = ({ optional, place }: Param<unknown>): boolean => !optional && place !== "document";
 
 /** What the verb's own examples have there. */
-function sampleOf(action: AnyAction, key: string): string | undefined {
+export function sampleOf(action: AnyAction, key: string): string | undefined {
   const alone = new Map([[action.name, action]]);
   for (const example of action.examples) {
     const parsed = parse(example, alone);
-    if ("typed" in parsed && parsed.typed[key] !== undefined) return parsed.typed[key];
+    if ("typed" in parsed && parsed.typed[key] !== undefined) return shownExample(parsed.typed[key]);
   }
   return undefined;
 }

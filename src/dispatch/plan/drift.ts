@@ -62,6 +62,7 @@ function otherLines(before: Plan, after: Plan): readonly string[] {
     "what must be true before it counts as done": plan.goals.map(({ kind }) => kind),
     "what is asked for afterwards": plan.followUp?.verb ?? null,
     "when and how it is undone": plan.end ?? null,
+    "what is undone if it gets worse": plan.undoIfWorse ? [plan.undoIfWorse.digest, plan.undoIfWorse.windowMs] : null,
     "how long the access lasts": plan.access?.lengthMs ?? null,
     "the rights of the role": plan.access?.rules.map(ruleJson) ?? null,
     [`what ${plan.verb} means`]: plan.schema,

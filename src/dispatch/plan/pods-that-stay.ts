@@ -51,7 +51,7 @@ export function withoutPodCounts(changes: readonly PlannedChange[]): readonly Pl
 export function stayingNotes(changes: readonly PlannedChange[]): readonly string[] {
   return withPods(changes).map(({ name, pods: { staying, replaced } }) => {
     const others = replaced === 0 ? "only pods that are not ready are replaced" : `${replaced} others are replaced`;
-    return `${counted(staying, "ready pod")} of ${name} already run so and stay; ${others}.`;
+    return `${name} keeps ${counted(staying, "ready pod that already has", "ready pods that already have")} this template; ${others}.`;
   });
 }
 

@@ -11,6 +11,7 @@ import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { noSpans } from "../../core/ports/spans.ts";
+import { undoIfWorseParam } from "../../core/records/auto-undo.ts";
 import { membershipIn } from "../../core/records/membership.ts";
 import type { ObjectChange, PreviewedChange } from "../../core/records/object-change.ts";
 import {
@@ -23,26 +24,20 @@ import {
 } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import type { CommandContext } from "../../core/verbs/context.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { normalizeForChange } from "../../kubernetes/normalise.ts";
 import { clusterConfig, type Deps } from "../deps.ts";
 import { askOwners } from "./owners.ts";
 import { planDigest } from "./plan-digest.ts";
+import type { PlanInput } from "./plan-input.ts";
 import { podsOf, stayingNotes, withoutPodCounts, withoutSparedBudgets } from "./pods-that-stay.ts";
 import { throughRollouts } from "./through-rollouts.ts";
 import { checkMayCreateToken } from "./token-right.ts";
 import { typedObjectsOf } from "./typed-objects.ts";
+import { withUndo } from "./with-undo.ts";
 import { withoutSecrets } from "./without-secrets.ts";
 
-export interface PlanInput {
-  readonly action: AnyAction;
-  /** As the action's own params read them, targets resolved. */
-  readonly args: unknown;
-  readonly commandContext: CommandContext;
-  /** The request's key. Secret values enter the digest as HMACs under it. */
-  readonly digestKey: string;
-}
+export type { PlanInput };
 
 type Planning = Pick<Deps, "config" | "spans" | "effects">;
 
@@ -52,7 +47,12 @@ type Planning = Pick<Deps, "config" | "spans" | "effects">;
  */
 export function preparePlan(deps: Planning, ports: Ports, input: PlanInput): Promise<Plan | Refusal> {
   const about = { "countersign.verb": input.action.name };
-  return (deps.spans ?? noSpans).within({ name: "plan", request: null, about }, () => planOf(deps, ports, input));
+  return (deps.spans ?? noSpans).within({ name: "plan", request: null, about }, async () => {
+    const plan = await planOf(deps, ports, input);
+    if (isRefusal(plan) || (input.args as Readonly<Record<string, unknown>>)[undoIfWorseParam] !== true) return plan;
+    const { config, effects } = deps;
+    return withUndo({ config, effects, ports, plan: (seen, undo) => planOf(deps, seen, undo) }, input, plan);
+  });
 }
 
 async function planOf(deps: Planning, ports: Ports, input: PlanInput): Promise<Plan | Refusal> {

@@ -15,6 +15,7 @@ import {
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Effects } from "../../core/ports/effects.ts";
 import type { People } from "../../core/ports/people.ts";
+import { undoIfWorseParam } from "../../core/records/auto-undo.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { type Invocation, objectChanges, type Plan, runbookChangeIn } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -67,7 +68,8 @@ export async function questionAbout(
   const typed = plan.typedAs?.verb ?? command.verb;
   const also = alsoAsked(invoked, plan, about).map((one) => ({ ...one, typed, args: { ...one.args, ...named } }));
   const ofRunbook = procedure === undefined ? [] : stepQuestions(procedure);
-  const steps = [...also, ...(plan.typedAs === undefined ? [] : [plan.typedAs]), ...ofRunbook];
+  const ofUndo = plan.undoIfWorse?.questions ?? [];
+  const steps = [...also, ...(plan.typedAs === undefined ? [] : [plan.typedAs]), ...ofRunbook, ...ofUndo];
   const ofPlan = impliedByPlan(plan, { ...command, intent: invoked.action.intent }, where.environmentOf);
   const implied = [
     ...ofPlan.map((one) => ({ ...one, args: { ...one.args, ...named } })),
@@ -83,6 +85,16 @@ export async function questionAbout(
     ...(implied.length === 0 ? {} : { implied }),
     ...(plan.commit === undefined ? {} : { commit: plan.commit }),
   });
+}
+
+/** What `questionAbout` would ask about an undo if it were typed, as steps of the question about its change. */
+export function undoQuestions(deps: Omit<QuestionDeps, "people">, undo: Verb, plan: Plan): readonly StepQuestion[] {
+  const { verb, args } = undo.invocation;
+  const where = whereOf(deps);
+  const about = aboutPlan(plan, where);
+  const implied = impliedByPlan(plan, { verb, args, intent: undo.action.intent }, where.environmentOf);
+  const own = { ...about, verb, args, verbKind: "change", ...(implied.length === 0 ? {} : { implied }) } as const;
+  return [own, ...alsoAsked(undo, plan, about)].map((one) => ({ ...one, step: "undo", typed: verb }));
 }
 
 /** The questions under the other verbs that a rule must allow too: those that the plan names, and those that only the verb does. */
@@ -206,9 +218,10 @@ function base(invoked: Verb, asked: QuestionContext): Omit<Question, "places" | 
 
 /**
  * No rule looks into a manifest's text: what it would do stands in the places and the risk facts. Nor into what a form brings,
- * which may hold a right.
+ * which may hold a right. A change is decided the same with `--undo-if-worse`; its undo is a step.
  */
 export function withoutDocuments({ action, invocation }: Verb): Question["args"] {
-  const isSaid = (name: string) => !["document", "field"].includes(action.params[name]?.place ?? "");
+  const isSaid = (name: string) =>
+    name !== undoIfWorseParam && !["document", "field"].includes(action.params[name]?.place ?? "");
   return Object.fromEntries(Object.entries(invocation.args).filter(([name]) => isSaid(name)));
 }

@@ -7,11 +7,13 @@ import { type Place, type PolicyRequester, policyRequesterOf, type Question } fr
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { SimulatedCommand } from "../../core/ports/requests.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
-import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { placesOf } from "../../kubernetes/live/places.ts";
 import type { Deps } from "../deps.ts";
+import { fitsWithKind } from "../parse/resolve.ts";
 import { simulateQuestion } from "./simulate.ts";
 
 export type LiveSimulationDeps = Pick<Deps, "clusters" | "people" | "verbs" | "inForce" | "clock">;
@@ -21,8 +23,52 @@ export async function simulateLive(
   command: SimulatedCommand,
   person: Person,
 ): Promise<Question | Refusal> {
-  const places = await placesSeen(deps.clusters.as({ kind: "person", person, role: null }), command.target);
-  return simulateAtPlaces(deps, command, { person, places });
+  const clusters = deps.clusters.as({ kind: "person", person, role: null });
+  const places =
+    command.kind === undefined
+      ? await placesSeen(clusters, command.target)
+      : await placesOfKind(clusters, deps.verbs.get(command.waiting ?? command.verb), {
+          ...command,
+          kind: command.kind,
+        });
+  return isRefusal(places) ? places : simulateAtPlaces(deps, command, { person, places });
+}
+
+/** The target's places, narrowed to a kind. A cluster that lacks the kind is left out. */
+async function placesOfKind(
+  clusters: Clusters,
+  action: AnyAction | undefined,
+  { target, kind: word }: { readonly target: Target; readonly kind: string },
+): Promise<PlacesFor | Refusal> {
+  if (target.kind === "object")
+    return withFixes(
+      [{ kind: null }],
+      refuse("bad-argument", "Name one object or a kind, not both.", "Leave --kind out."),
+    );
+  const spec = action?.params.target?.target;
+  const places: Place[] = [];
+  let unknown: Refusal | null = null;
+  for (const place of placesOf(clusters, target)) {
+    const kind = await clusters.get(place.cluster)?.kindOf(word);
+    if (kind === undefined) continue;
+    if (isRefusal(kind)) {
+      if (kind.code !== "no-such-kind") return kind;
+      unknown = kind;
+      continue;
+    }
+    if (spec !== undefined && !fitsWithKind({ kind }, spec))
+      return refuse(
+        "wrong-kind",
+        `${action?.name} does not work on ${kind.resource}.`,
+        `See \`/ops help ${action?.name}\``,
+      );
+    // The policy is asked about a list, as of `get`, without its kind.
+    const isListed = action?.kind === "read" && spec === undefined;
+    const namespace = kind.namespaced || kind.kind === "Namespace" ? place.namespace : null;
+    const name = kind.group === "" ? kind.singular : `${kind.singular}.${kind.group}`;
+    places.push({ ...place, namespace, kind: isListed ? "" : name });
+  }
+  return places.length === 0 && unknown !== null ? unknown : () => places;
 }
 
 export interface SimulationTarget {

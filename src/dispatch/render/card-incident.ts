@@ -1,11 +1,11 @@
 // Renders the lines about a request's incident on its card and in the vote form.
 
-import type { Part } from "../../core/messages/message.ts";
+import type { Piece } from "../../core/messages/message.ts";
 import { runbookChangeIn } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 
-export function incidentParts(request: Request): readonly Part[] {
+export function incidentParts(request: Request): readonly Piece[] {
   const { powers } = request;
   const lines = [powers?.says, formatEnd(request)].filter((line) => line !== undefined);
   return lines.map((line) => ({ kind: "text", icon: "info", text: [visible(line)] }));

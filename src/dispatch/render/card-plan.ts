@@ -1,14 +1,17 @@
-// Renders a plan's changes and risks for its card, short enough for a phone. The form and `request` show it all.
+// Renders a plan's changes and risks for its card and the vote form, short enough for a phone.
 
+import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
+import type { ChangeCardContent } from "../../changes/change-view.ts";
 import { moreInDiff, operationLabelOf, operationLine, valueText } from "../../changes/format.ts";
 import { groupedParts } from "../../changes/render/grouped-changes.ts";
-import { accessParts, highlightParts, linesParts, riskParts, undoText } from "../../changes/render/request.ts";
+import { accessParts, highlightParts, linesParts, riskParts } from "../../changes/render/request.ts";
 import { changeView } from "../../changes/view.ts";
 import { fullName } from "../../core/kube/kube.ts";
-import type { Part } from "../../core/messages/message.ts";
+import type { Piece } from "../../core/messages/message.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
 import { canaryTerms } from "../../core/records/canary.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { objectChanges, type Plan } from "../../core/records/plan.ts";
+import { objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { counted } from "../../core/text/plural.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { type FieldDifference, fieldDifferences } from "../../kubernetes/diff.ts";
@@ -18,11 +21,10 @@ import { sidesOf } from "../../kubernetes/omitted-zeros.ts";
 const linesShown = 8;
 const objectsShown = 5;
 
-export function cardPlanParts(plan: Plan): readonly Part[] {
+export function cardChangeParts(plan: Plan): readonly Piece[] {
   const objects = objectChanges(plan.changes);
   const others = plan.changes.filter(({ kind }) => kind !== "object").map((change) => changeView(change).card());
   return [
-    ...riskParts(plan.risks.filter((risk) => risk.isKnown !== true)),
     ...accessParts(plan),
     ...canaryParts(plan),
     ...(objects.length > objectsShown ? groupedParts(objects) : changeLines(objects, plan.access !== undefined)),
@@ -31,27 +33,54 @@ export function cardPlanParts(plan: Plan): readonly Part[] {
     ...highlightParts(plan),
     // Of a setting they say when it takes effect; what they say of objects stands in the form.
     ...(objects.length > 0 ? [] : plan.notes.map((note) => ({ kind: "small", text: sentence(note) }) as const)),
-    ...knownParts(plan),
-    { kind: "small", text: undoText(plan) },
   ];
 }
 
 /** The diff shows only the first step, but the approval covers all of them. */
-function canaryParts({ end }: Plan): readonly Part[] {
+export function canaryParts({ end }: Plan): readonly Piece[] {
   return end?.canary === undefined ? [] : canaryTerms(end.canary).map((line) => ({ kind: "text", text: [line] }));
 }
 
-/** Approvers do not decide on risks that already existed, so these get one line. */
-function knownParts({ risks }: Plan): readonly Part[] {
-  const known = new Set(risks.filter((risk) => risk.isKnown === true).map(({ kind }) => kind));
-  if (known.size === 0) return [];
-  const none = risks.every((risk) => risk.isKnown === true) ? "New risks: none. " : "";
-  const stay = counted(known.size, "known risk stays as it is", "known risks stay as they are");
-  return [{ kind: "small", text: [`${none}${stay}: ${[...known].join(", ")}`] }];
+/** A risk that was there before is folded away, unless a rule matched it. The new ones come first. */
+export function sortRisks({ risks }: Plan, isMatched: IsMatched): Readonly<Record<"open" | "folded", RiskFact[]>> {
+  const known = risks.filter(({ isKnown }) => isKnown === true);
+  const matched = known.filter(isMatched).map((risk) => ({ ...risk, says: `Not new: ${risk.says}` }));
+  return {
+    open: [...risks.filter(({ isKnown }) => isKnown !== true), ...matched],
+    folded: known.filter((risk) => !isMatched(risk)),
+  };
 }
 
+export function foldedRiskParts({ risks }: Plan, folded: readonly RiskFact[]): readonly Piece[] {
+  if (folded.length === 0) return [];
+  const isNoneNew = risks.every(({ isKnown }) => isKnown === true);
+  const kinds = new Set(folded.map(({ kind }) => kind));
+  const stay = counted(kinds.size, "known risk stays as it is", "known risks stay as they are");
+  return [
+    { kind: "details", title: isNoneNew ? `No new risks (${kinds.size} known)` : stay, parts: riskParts(folded) },
+  ];
+}
+
+/** Every changed field, as the card has only some. It is shortened only where nothing else could be meant. */
+export function formLinesOf(change: PlannedChange): ChangeCardContent {
+  const whole = changeView(change).card();
+  if (change.kind !== "object" || whole.kind !== "lines") return whole;
+  const title = `${operationLabelOf(change)} ${fullName(change.object)}`;
+  if (change.operation !== "update") return { ...whole, title };
+  const { before, after } = sidesOf(change);
+  const lines = fieldDifferences(before, after).map((field, index) => {
+    if (/^spec\.template\.spec\.containers\[[^\]]+\]\.image$/.test(field.path))
+      return differenceLine(field, change.object.name);
+    const line = whole.lines[index] ?? "";
+    return field.path === changeCause ? `change-cause${line.slice(changeCause.length)}` : line;
+  });
+  return { ...whole, title, lines: lines.length === 0 ? whole.lines : lines };
+}
+
+const changeCause = 'metadata.annotations["kubernetes.io/change-cause"]';
+
 /** Access is shown as what the person gains. Its objects are listed in the form. */
-function changeLines(objects: readonly PreviewedChange[], isAccess: boolean): readonly Part[] {
+function changeLines(objects: readonly PreviewedChange[], isAccess: boolean): readonly Piece[] {
   if (isAccess || objects.length === 0) return [];
   const [only] = objects;
   const isOne = objects.length === 1 && only?.operation === "update";

@@ -1,22 +1,23 @@
 // Renders a request's card, which is updated until the request ends, and the replies to its requester.
 
+import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
 import { formatApprovalDemands } from "../../approvals/quorum/may-vote.ts";
+import { autoUndoParts, mayStillUndo } from "../../changes/render/auto-undo.ts";
 import {
   deadlineText,
   diffAttachment,
   lookingParts,
   noticeOf,
   plannedStartText,
-  requesterText,
   riskParts,
   sentence,
-  sentenceText,
   stateIcons,
   stateOf,
   stepParts,
-  ticketSpan,
+  undoText,
   voteParts,
 } from "../../changes/render/request.ts";
+import { calledText, remindButtons, reviewButtons } from "../../changes/render/review.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import {
   type Button,
@@ -29,16 +30,20 @@ import {
   type Text,
   time,
 } from "../../core/messages/message.ts";
+import { buttonRow } from "../../core/messages/notice.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { ApprovalStatus } from "../../core/ports/requests.ts";
-import { formatRequester } from "../../core/records/agent.ts";
 import { runbookChangeIn } from "../../core/records/plan.ts";
 import { activeVotes, isOver, type Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
+import { undoButtons, verdictParts } from "./after-change.ts";
 import { stopButton } from "./canary-button.ts";
 import { incidentParts } from "./card-incident.ts";
-import { cardPlanParts } from "./card-plan.ts";
+import { cardChangeParts, foldedRiskParts, sortRisks } from "./card-plan.ts";
+import { contextOnCard, lookupParts, whyParts } from "./context.ts";
+import { drainStepParts } from "./drain-steps.ts";
+import { accessText, denialText, saysText, unusualStepParts } from "./outcome.ts";
 
 export interface CardFacts {
   readonly request: Request;
@@ -47,34 +52,94 @@ export interface CardFacts {
   readonly progress: Progress | null;
   /** The undo as a command to type, when there is one. */
   readonly undoCommand: string | null;
+  readonly isMatched: IsMatched;
 }
 
 /** Attached to the first posting only: the whole diff. */
 export function requestCard(facts: CardFacts): Message {
   const { request } = facts;
+  const { plan, undoes } = request;
   const deadline = deadlineText(request);
   const parts: Part[] = [
-    { kind: "heading", icon: stateIcons[request.state], text: request.plan.title },
-    { kind: "text", text: stateText(facts) },
-    ...lookingParts(request),
-    ...progressParts(request, facts.progress),
-    { kind: "text", text: whyText(request) },
-    ...runParts(request),
-    ...incidentParts(request),
-    ...cardPlanParts(request.plan),
-    ...diffInFormParts(request),
-    ...voteParts(request),
-    ...stepParts(request),
-    ...demandParts(request),
+    {
+      kind: "heading",
+      icon: stateIcons[request.state],
+      text: undoes ? `Undo of ${undoes.request}: ${plan.title}` : plan.title,
+    },
+    ...(isOver(request) ? finishedParts(facts) : openParts(facts)),
     ...buttonParts(facts),
     { kind: "small", text: [...deadline, deadline.length === 0 ? "" : " · ", code(request.id)] },
   ];
+  // The diff of an automatic undo is that of its change, reversed.
   const attachments =
-    (request.state === "planned" || request.state === "approved") && request.diffInForm !== true
-      ? diffAttachment(request.plan, `${request.id}-v${request.version}`)
+    (request.state === "planned" || request.state === "approved") && request.diffInForm !== true && undoes === undefined
+      ? diffAttachment(plan, `${request.id}-v${request.version}`)
       : [];
   return message(noticeOf(request), parts, attachments);
 }
+
+/** While it waits, the approver reads who, why and what first, and who is waited for beside the buttons. */
+function openParts(facts: CardFacts): readonly Part[] {
+  const { request } = facts;
+  const { plan } = request;
+  const context = contextOnCard(request);
+  const { open, folded } = sortRisks(plan, facts.isMatched);
+  const isWaiting = request.state === "planned" || request.state === "pending";
+  const state: Part = { kind: "text", text: [...stateText(facts), ...spaced(calledText(request))] };
+  return [
+    ...(isWaiting ? [] : [state]),
+    ...progressParts(request, facts.progress),
+    ...verdictParts(request),
+    ...(request.undoes === undefined ? [] : autoUndoParts(request)),
+    ...drainStepParts(request),
+    ...whyParts(request, context),
+    ...runParts(request),
+    ...riskParts(open),
+    ...cardChangeParts(plan),
+    ...diffInFormParts(request),
+    ...lookupParts(context.lookups, "card"),
+    ...(request.undoes === undefined ? autoUndoParts(request) : []),
+    ...foldedRiskParts(plan, folded),
+    ...undoParts(request),
+    ...voteParts(request),
+    ...stepParts(request),
+    ...(isWaiting ? [state] : []),
+    ...lookingParts(request),
+    ...incidentParts(request),
+    ...demandParts(request),
+  ];
+}
+
+/** Nobody decides any more, so the risks that stay are left to `request`. Of access, only its end is news. */
+function finishedParts(facts: CardFacts): readonly Part[] {
+  const { request } = facts;
+  const { plan } = request;
+  const isDenied = denialText(request) !== null;
+  const votes = isDenied ? request.votes.filter(({ choice }) => choice === "approve") : request.votes;
+  const hasRun = request.execution !== null;
+  return [
+    { kind: "text", text: stateText(facts) },
+    ...verdictParts(request),
+    ...autoUndoParts(request),
+    ...whyParts(request, contextOnCard(request)),
+    ...runParts(request),
+    ...(accessText(request) === null
+      ? [...riskParts(sortRisks(plan, facts.isMatched).open), ...cardChangeParts(plan), ...diffInFormParts(request)]
+      : []),
+    ...(hasRun ? undoParts(request) : []),
+    ...incidentParts(request),
+    ...voteParts({ ...request, votes }),
+    ...unusualStepParts(request),
+  ];
+}
+
+/** An undo that the bot runs by itself has a line of its own. */
+function undoParts({ plan, autoUndo, undoes }: Request): readonly Part[] {
+  const isAutomatic = undoes !== undefined || (plan.undoIfWorse !== undefined && autoUndo?.state !== "not-undone");
+  return isAutomatic ? [] : [{ kind: "small", text: undoText(plan) }];
+}
+
+const spaced = (text: Text): Text => (text.length === 0 ? [] : [" ", ...text]);
 
 function diffInFormParts({ diffInForm, state, id }: Request): readonly Part[] {
   if (diffInForm !== true) return [];
@@ -90,31 +155,11 @@ export function replacedCard(request: Request, changed: readonly string[]): Mess
     { kind: "heading", icon: "undo", text: request.plan.title },
     { kind: "text", text: [bold("Replaced."), ` ${says}`] },
     { kind: "code", text: changed.join("\n") },
-    { kind: "text", text: whyText(request) },
-    ...cardPlanParts(request.plan),
+    ...whyParts(request, contextOnCard(request)),
+    ...riskParts(request.plan.risks.filter(({ isKnown }) => isKnown !== true)),
+    ...cardChangeParts(request.plan),
     { kind: "small", text: [code(request.id), ` version ${request.version}`] },
   ]);
-}
-
-/** "@ana for @ben: “it crashes”". Their words come last, so that nothing in them can pass for the bot's. */
-function whyText(request: Request): Text {
-  const { requester, reason, beneficiary, authors, tickets = [], version } = request;
-  const times = request.proposed?.count ?? 1;
-  const others = authors.filter(({ userId }) => userId !== requester.userId);
-  return [
-    ...requesterText(requester),
-    ...(beneficiary === undefined ? [] : [" for ", person(beneficiary.userId)]),
-    ...tickets.flatMap((ticket): Text => [" · ", ticketSpan(ticket)]),
-    ...others.flatMap(
-      ({ userId }): Text => [
-        request.plan.triggeredBy === undefined ? " · written by " : " · triggered by ",
-        person(userId),
-      ],
-    ),
-    ...(version > 1 ? [` · version ${version}, since the plan changed`] : []),
-    ...(times > 1 ? [` · proposed ${times} times`] : []),
-    reason === null ? ": no reason given" : `${requester.agent ? ". The agent wrote" : ""}: “${visible(reason)}”`,
-  ];
 }
 
 function runParts({ under, plan, state, askedIn }: Request): readonly Part[] {
@@ -137,15 +182,31 @@ function runParts({ under, plan, state, askedIn }: Request): readonly Part[] {
 
 function stateText({ request, standing, progress }: CardFacts): Text {
   if (standing !== null && standing.missing !== "")
-    return [`Waiting for ${standing.missing}.`, ...plannedStartText(request)];
+    return [`Waiting for ${withoutCalled(standing.missing, request)}.`, ...plannedStartText(request)];
+  const access = accessText(request);
+  if (access !== null) return [bold("Done and verified."), " ", ...access];
+  const denial = denialText(request);
+  if (denial !== null) return denial;
   const state = stateOf(request).replace(/^(?:is|was) /, "");
   const words: Text = [bold(sentence(state)), ...plannedStartText(request)];
   // While it goes on, the bar says how far it is.
   const isTold = request.says === "" || (progress !== null && progressParts(request, progress).length > 0);
   if (isTold) return words;
-  // "Denied by ben" says that it was denied.
-  const says = sentenceText(request.says);
-  return request.says.startsWith(state) ? says : [...words, " ", ...says];
+  // "Cancelled by ben" says that it was cancelled.
+  const says = saysText(request);
+  return request.says.startsWith(state) ? says : [...words, ...spaced(says)];
+}
+
+/** Where all who can approve were called, the line that says so names them. */
+function withoutCalled(missing: string, request: Request): string {
+  const [, needed, names = ""] = /^(.+) \(([^()]+)\)$/.exec(missing) ?? [];
+  const called = calledText(request).length === 0 ? [] : (request.called?.people ?? []).map(({ name }) => name);
+  const isSame =
+    names
+      .split(/, | or /)
+      .toSorted()
+      .join() === called.toSorted().join();
+  return needed !== undefined && isSame ? needed : missing;
 }
 
 /** What an approval takes beyond the click, while approvals are asked for. */
@@ -166,18 +227,24 @@ function progressParts(request: Request, progress: Progress | null): readonly Pa
 
 function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Part[] {
   const value = `${request.id}:${request.version}`;
-  if (request.state === "pending" || request.state === "approved")
-    return [{ kind: "buttons", buttons: votingButtons(request, value) }];
+  if (request.state === "pending" || request.state === "approved") return [votingButtons(request, value)];
   if (request.state === "verifying" && runbookChangeIn(request.plan) !== undefined)
     return [{ kind: "buttons", buttons: [{ action: "run-command", label: "Progress", value: `runs ${request.id}` }] }];
   if (request.state === "verifying" && request.plan.end?.canary !== undefined)
     return [{ kind: "buttons", buttons: [stopButton(request.id)] }];
   if (request.state === "verifying") {
-    const stop: Button = { action: "cancel-request", label: "Stop watching", value };
-    return [{ kind: "buttons", buttons: [...deletionButtons(request, progress), stop] }];
+    const label = mayStillUndo(request) ? "Stop watching, no undo" : "Stop watching";
+    const stop: Button = { action: "cancel-request", label, value };
+    return [
+      { kind: "buttons", buttons: [...undoButtons(request, undoCommand), ...deletionButtons(request, progress), stop] },
+    ];
   }
   if (isOver(request) && undoCommand !== null && request.execution !== null) {
-    return [{ kind: "buttons", buttons: [{ action: "run-command", label: "Plan the undo", value: undoCommand }] }];
+    const plan: Button = { action: "run-command", label: "Plan the undo", value: undoCommand };
+    const keep: readonly Button[] = mayStillUndo(request)
+      ? [{ action: "cancel-request", label: "Keep the change", value }]
+      : [];
+    return [{ kind: "buttons", buttons: [...undoButtons(request, undoCommand), ...keep, plan] }];
   }
   return [];
 }
@@ -191,21 +258,24 @@ function deletionButtons({ id }: Request, progress: Progress | null): readonly B
 }
 
 /** Until it starts it can be denied, and whoever has voted may take that back: one button for all, on the one card. */
-function votingButtons(request: Request, value: string): readonly Button[] {
-  const approve: Button = { action: "open-approve", label: "Review and approve", style: "primary", value };
+function votingButtons(request: Request, value: string): Part {
   const deny: Button = { action: "open-deny", label: "Deny", style: "danger", value };
   const looking: Button = { action: "start-looking", label: "I'm looking", value };
   const notMe: Button = { action: "stop-looking", label: "Not me", value };
   const takeBack: Button = { action: "withdraw-vote", label: "Take my vote back", value };
-  return [
-    ...(request.state === "pending" ? [approve] : []),
+  const buttons = [
+    ...reviewButtons(request),
     ...(request.requirement === null ? [] : [deny]),
     ...(request.state === "pending" ? [looking] : []),
+  ];
+  const more: readonly Button[] = [
+    { action: "show-request", label: "Details", value },
+    ...remindButtons(request),
     ...(request.looking === undefined ? [] : [notMe]),
     ...(activeVotes(request).length === 0 ? [] : [takeBack]),
-    { action: "show-request", label: "Details", value },
     { action: "cancel-request", label: "Cancel", value },
   ];
+  return buttons.length === 0 ? { kind: "buttons", buttons: more } : { kind: "buttons", buttons, more };
 }
 
 export interface AskedFacts {
@@ -214,10 +284,12 @@ export interface AskedFacts {
   readonly approvalsChannel: string;
   /** Why nothing starts now, even if approved; null if nothing is halted. */
   readonly halted: string | null;
+  /** Others read it, and some of them may vote. */
+  readonly isShared?: boolean;
 }
 
 /** The immediate reply to the requester, where they typed the command. */
-export function askedMessage({ request, standing, approvalsChannel, halted }: AskedFacts): Message {
+export function askedMessage({ request, standing, approvalsChannel, halted, isShared }: AskedFacts): Message {
   const hold: readonly Part[] = halted === null ? [] : [{ kind: "text", icon: "stop", text: commands(halted) }];
   if (request.requirement === null && halted !== null)
     return message(`${request.id} is on hold: ${request.plan.title}`, [
@@ -252,53 +324,11 @@ export function askedMessage({ request, standing, approvalsChannel, halted }: As
         `, open until `,
         time(request.expiresAt),
         ".",
+        ...spaced(calledText(request)),
       ],
     },
     ...hold,
-  ]);
-}
-
-/** The reply to a repeated command whose request already exists. */
-export function askedBeforeMessage(
-  first: Request,
-  { missing, link }: { readonly missing: string; readonly link: string | null },
-): Message {
-  const waits = first.state === "planned" || first.state === "pending";
-  const standing = waits ? `waits for ${missing || "approvals"}` : stateOf(first);
-  const card: Text = link === null ? ["The card is in "] : [{ kind: "link", url: link, text: "Its card" }, " is in "];
-  return message(`You already requested this: ${first.id} ${standing}`, [
-    {
-      kind: "text",
-      icon: "info",
-      text: [
-        "You already requested this at ",
-        time(first.createdAt),
-        ": ",
-        code(first.id),
-        ` ${first.plan.title}. It ${standing}. `,
-        ...card,
-        { kind: "channel", channelId: first.card.channelId },
-        ...(waits
-          ? [". To start over, cancel it first: ", code(`/ops cancel ${first.id}`)]
-          : [". Try again when it is done."]),
-      ],
-    },
-  ]);
-}
-
-/** Somebody else asked first. Their title and reason are left to their card. */
-export function duplicateMessage(
-  first: Request,
-  { missing, link }: { readonly missing: string; readonly link: string | null },
-): Message {
-  const waits = first.state === "planned" || first.state === "pending";
-  const standing = waits ? `waits for ${missing || "approvals"}` : stateOf(first);
-  const asked = `${visible(formatRequester(first.requester))} already asked for this: `;
-  const card: Text = link === null ? ["The card is in "] : [{ kind: "link", url: link, text: "Its card" }, " is in "];
-  const channel = { kind: "channel", channelId: first.card.channelId } as const;
-  const noVote = waits ? ". Your command is not a vote. If that request does not go through, ask again." : ".";
-  return message(`${asked}${first.id} ${standing}`, [
-    { kind: "text", icon: "info", text: [asked, code(first.id), `. It ${standing}. `, ...card, channel, noVote] },
+    ...buttonRow([...(isShared === true ? reviewButtons(request) : []), ...remindButtons(request)]),
   ]);
 }
 
@@ -307,21 +337,19 @@ function startText({ plan, createdAt }: Request): Text {
 }
 
 export function resultMessage(request: Request, undoCommand: string | null): Message {
-  const parts: Part[] = [
-    {
-      kind: "text",
-      icon: stateIcons[request.state],
-      text: [
-        person(request.requester.userId),
-        " ",
-        code(request.id),
-        ` ${stateOf(request)}: ${request.plan.title}.`,
-        ...(request.says === "" || request.alreadyDone !== undefined ? [] : [" ", ...sentenceText(request.says)]),
-      ],
-    },
-    ...stepParts(request),
-  ];
+  const text = [person(request.requester.userId), " ", code(request.id), " ", ...resultText(request)];
+  const parts: Part[] = [{ kind: "text", icon: stateIcons[request.state], text }, ...unusualStepParts(request)];
   if (undoCommand !== null && request.execution !== null)
     parts.push({ kind: "buttons", buttons: [{ action: "run-command", label: "Plan the undo", value: undoCommand }] });
   return message(noticeOf(request), parts);
+}
+
+function resultText(request: Request): Text {
+  const { plan, says, alreadyDone } = request;
+  const access = accessText(request);
+  if (access !== null) return [`${stateOf(request)}: `, ...access];
+  // "Denied by ben" and "Cancelled by ben" name the state themselves.
+  const isStateTold = says.startsWith(stateOf(request).replace(/^was /, "")) && alreadyDone === undefined;
+  if (isStateTold) return [`${plan.title}. `, ...(denialText(request) ?? saysText(request))];
+  return [`${stateOf(request)}: ${plan.title}.`, ...(alreadyDone === undefined ? spaced(saysText(request)) : [])];
 }

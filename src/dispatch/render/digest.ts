@@ -1,5 +1,6 @@
 // Renders the direct message that lists the requests waiting for one person.
 
+import { reviewButton } from "../../changes/render/review.ts";
 import { bold, code, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
 import { formatRequester } from "../../core/records/agent.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -9,14 +10,21 @@ import { counted } from "../../core/text/plural.ts";
 export type LinkTo = (place: { readonly channelId: string; readonly ts: string | null }) => string | null;
 
 /** Further requests are only counted. This many fit in one message with room to spare. */
-const maxLines = 15;
+const maxLines = 10;
 
+/** Those of a P0 or P1 come first. A single request is named in the notification. */
 export function digestMessage(requests: readonly Request[], linkTo: LinkTo): Message {
-  const says = counted(requests.length, "request waits for you", "requests wait for you");
-  const shown = requests.slice(0, maxLines);
+  const shown = requests.toSorted((a, b) => Number(isUrgent(b)) - Number(isUrgent(a))).slice(0, maxLines);
+  const [first] = shown;
+  const count = counted(requests.length, "request waits for you", "requests wait for you");
+  const severity = first?.called?.severity === undefined ? "" : `${first.called.severity}: `;
+  const says = `${severity}${count}${requests.length === 1 ? `: ${first?.plan.title}` : ""}`;
   const parts: Part[] = [
-    { kind: "text", icon: "wait", text: [bold(`${says}.`), " Open the card to approve or deny."] },
-    ...shown.map((request): Part => ({ kind: "text", text: requestLine(request, { linkTo, missing: request.says }) })),
+    { kind: "text", icon: "wait", text: [bold(`${count}.`)] },
+    ...shown.flatMap((request): readonly Part[] => [
+      { kind: "text", text: requestLine(request, linkTo) },
+      { kind: "buttons", buttons: [reviewButton(request)] },
+    ]),
   ];
   if (requests.length > shown.length)
     parts.push({
@@ -26,15 +34,18 @@ export function digestMessage(requests: readonly Request[], linkTo: LinkTo): Mes
   return message(says, parts);
 }
 
+export const isUrgent = ({ called }: Request): boolean => called?.severity !== undefined;
+
 /** Names are plain text here too: whoever asked is not notified by being named. */
-export function requestLine(
-  request: Request,
-  { linkTo, missing }: { readonly linkTo: LinkTo; readonly missing: string },
-): Text {
+export function requestLine(request: Request, linkTo: LinkTo): Text {
   const link = linkTo(request.card);
+  const severity = request.called?.severity;
   return [
+    ...(severity === undefined ? [] : [bold(severity), " · "]),
+    `${request.plan.title}, requested by ${formatRequester(request.requester)}`,
+    request.remindedAt === undefined ? ". " : ", who reminds you. ",
     link === null ? code(request.id) : { kind: "link", url: link, text: request.id },
-    ` ${request.plan.title}, requested by ${formatRequester(request.requester)}. Needs ${missing}. Open until `,
+    " is open until ",
     time(request.expiresAt),
     ".",
   ];

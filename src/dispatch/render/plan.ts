@@ -2,6 +2,7 @@
 
 import { formatRuleNames } from "../../approvals/policy/explain.ts";
 import { diffAttachment, planParts, sentenceText } from "../../changes/render/request.ts";
+import { isSmallPlan } from "../../changes/render/small-plan.ts";
 import { type Message, message, type Part } from "../../core/messages/message.ts";
 import type { Decision, Freeze } from "../../core/policy/policy.ts";
 import type { Plan } from "../../core/records/plan.ts";
@@ -24,7 +25,7 @@ export function dryRunMessage(plan: Plan, decision: Decision, { missing, frozen,
     ...planParts(plan),
     { kind: "small", text: ["Nothing was changed."] },
   ];
-  return message(`Dry run: ${plan.title}`, parts, diffAttachment(plan, "dry-run"));
+  return message(`Dry run: ${plan.title}`, parts, isSmallPlan(plan) ? [] : diffAttachment(plan, "dry-run"));
 }
 
 function frozenParts(frozen: Freeze | null): readonly Part[] {

@@ -8,20 +8,24 @@ import type { PersonRef } from "../../core/person.ts";
 import type { Decision, Question } from "../../core/policy/policy.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Proposing } from "../../core/records/agent.ts";
+import type { UndoneChange } from "../../core/records/auto-undo.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { markedAsInDrill } from "../../core/records/plan.ts";
 import type { ParentRun, Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
+import { checkDemandedUndo } from "../decide/demanded-undo.ts";
 import { votersFor } from "../decide/eligibility.ts";
 import { endsWithOf } from "../decide/incident-guard.ts";
 import type { Deps } from "../deps.ts";
 import { onTransition } from "../hooks.ts";
+import { cardContext, type FindCause } from "../lookups/for-card.ts";
 import { isFirst } from "../once.ts";
 import type { Invoked } from "../parse/invoke.ts";
 import { idOnly } from "../privacy/messages.ts";
 import { inChannelOf, privateIncidentOf } from "../privacy/of-request.ts";
+import { withFirstCall } from "./calls.ts";
 import { checkDeploymentNotRequested, notAsStep } from "./deployments.ts";
 import { duplicatedBy, isStricter } from "./duplicates.ts";
 import { asProposed, proposedBefore } from "./proposals.ts";
@@ -46,8 +50,12 @@ export interface NewRequest {
   readonly proposal?: Proposing | undefined;
   /** A command of a person or an agent, which can be answered by pointing to anybody's request for the same change. */
   readonly isTyped?: true;
+  /** Finds what a diagnosis says about it, for its card. */
+  readonly findCause?: FindCause;
   /** Asked in the transaction that stores the request: a refusal stores nothing. */
   readonly admits?: (tx: Tx) => Promise<Refusal | null>;
+  /** Of the undo that was approved with another request. */
+  readonly undoes?: UndoneChange;
   /** Of a step of a run. `claim` is false where the run has moved on: then nothing is asked. */
   readonly step?: { readonly under: ParentRun; readonly claim: (tx: Tx, request: Request) => Promise<boolean> };
 }
@@ -70,6 +78,8 @@ export async function createRequest(
   deps: Deps,
   asked: NewRequest,
 ): Promise<Request | Refusal | AlreadyRequested | DeliverySeen> {
+  const lacking = asked.undoes === undefined ? checkDemandedUndo(deps.policy(), asked.question, asked.plan) : null;
+  if (lacking !== null) return lacking;
   const requirement = asked.decision.kind === "approvals" ? asked.decision.requirement : null;
   const people = requirement === null ? [] : await votersFor(deps.people, requirement);
   if (isRefusal(people)) return people;
@@ -98,11 +108,14 @@ export async function createRequest(
     card: { channelId, ts: null },
     deliveryKey: asked.deliveryKey,
     under: step?.under,
+    undoes: asked.undoes,
     incident,
     powers: "powers" in asked.decision ? asked.decision.powers : undefined,
     endsWith: await endsWithOf(deps, asked.plan, incident),
   });
   if (isRefusal(opened)) return opened;
+  const withCall = await withFirstCall(deps, opened.request);
+  const context = await cardContext(deps, opened.request, asked);
   const stored = await deps.store.transact(async (tx): Promise<AlreadyRequested | DeliverySeen | Request | Refusal> => {
     if (!(await (step?.claim(tx, opened.request) ?? isFirst(tx, asked.deliveryKey, deps.clock))))
       return { kind: "seen", waiting: await waitingBy(tx.requests, opened.request) };
@@ -123,8 +136,8 @@ export async function createRequest(
     const { reason: reasonInPlan } = asked.commandContext;
     const request =
       hiding === null
-        ? asProposed(opened.request, asked.proposal)
-        : { ...inChannelOf(hiding, opened.request), ...(reasonInPlan ? { reasonInPlan } : {}) };
+        ? asProposed({ ...withCall, ...context.known }, asked.proposal)
+        : { ...inChannelOf(hiding, withCall), ...(reasonInPlan ? { reasonInPlan } : {}) };
     if (hiding !== null) await tx.incidents.putPrivate(request.id, hiding.id);
     await tx.requests.insert(request);
     if (hiding !== null && requirement !== null)
@@ -138,6 +151,7 @@ export async function createRequest(
     deps.nudge();
   }
   if ("kind" in stored) return stored;
+  context.addRestLater();
   await refreshCard(deps, stored, null);
   deps.nudge();
   return stored;
@@ -148,8 +162,8 @@ function firstOf(
   deps: Deps,
   tx: Tx,
   next: Request,
-  { step, proposal }: NewRequest,
+  { step, proposal, undoes }: NewRequest,
 ): Promise<Request | Refusal | null> | null {
   if (proposal !== undefined) return proposedBefore(deps, tx, next, proposal);
-  return step === undefined ? findRepeatedRequest(tx.requests, next) : null;
+  return step === undefined && undoes === undefined ? findRepeatedRequest(tx.requests, next) : null;
 }

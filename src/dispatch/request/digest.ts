@@ -4,9 +4,9 @@ import { waitingFor } from "../../approvals/quorum/eligible.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Job, SentDigest, Tx } from "../../core/ports/store.ts";
 import { hasExpired, type Request } from "../../core/records/request.ts";
-import { isRefusal } from "../../core/refusal.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { candidatesOf } from "../decide/eligibility.ts";
+import { candidatesOf, withCandidates } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
 import { digestMessage, movedMessage, quietMessage } from "../render/digest.ts";
@@ -14,7 +14,7 @@ import { digestMessage, movedMessage, quietMessage } from "../render/digest.ts";
 /** A request within this time is added to the existing message. A later one gets a new message, which notifies. */
 export const gatherMs = 2 * minuteMs;
 
-/** More requests than this at once are counted, not looked at one by one. */
+/** A message lists none of the waiting requests beyond the newest this many. */
 const maxRequests = 100;
 
 /** Records that this transaction notifies these people. Throws on a concurrent write, and must then be retried. */
@@ -25,58 +25,87 @@ export async function markNotified(tx: Tx, people: readonly PersonRef[], now: nu
   }
 }
 
-/** Updates the digests of everybody who was asked about this request, or whose message shows it. Idempotent. */
-export async function updateDigests(deps: Deps, job: Job): Promise<void> {
+/** Retry delay while the directory is down. */
+const retryDelayMs = 30_000;
+
+/** Adds the request to the messages of those who were asked and can help, and takes it out of the others. Idempotent. */
+export async function updateDigests(deps: Deps, job: Job): Promise<undefined | { readonly againAt: number }> {
   const request = await deps.store.requests.get(job.request);
-  const shown = (await deps.store.digests.loud()).filter((one) => one.requests.includes(job.request));
-  const userIds = new Set([...(request?.asked?.userIds ?? []), ...shown.map((one) => one.userId)]);
-  if (userIds.size === 0) return;
-  const waits = await whatWaits(deps);
-  for (const userId of userIds) await updateDigest(deps, userId, waits.get(userId) ?? []);
-  deps.nudge();
-}
-
-/** By person: requests that they were asked to look at, and can help now. */
-async function whatWaits(deps: Deps): Promise<ReadonlyMap<string, readonly Request[]>> {
-  const pending = await deps.store.requests.list({ states: ["pending"], limit: maxRequests });
-  const waits = new Map<string, Request[]>();
-  for (const request of pending) {
-    if (request.requirement === null || request.asked === undefined || hasExpired(request, deps.clock.now())) continue;
-    // Its approvers have the card itself in their direct messages.
-    if ((await privateIncidentOf(deps.store, request)) !== null) continue;
-    const candidates = await candidatesOf(deps.people, request, request.requirement);
-    if (isRefusal(candidates)) continue;
-    for (const { userId } of waitingFor(request, candidates).eligible) {
-      if (request.asked.userIds.includes(userId)) waits.set(userId, [...(waits.get(userId) ?? []), request]);
-    }
-  }
-  return waits;
-}
-
-async function updateDigest(deps: Deps, userId: string, requests: readonly Request[]): Promise<void> {
-  await deps.store.transact(async (tx) => {
-    const known = (await tx.digests.get(userId)) ?? emptyDigest(userId);
-    const now = deps.clock.now();
-    const ids = requests.map((request) => request.id);
-    if (requests.length === 0) {
-      if (known.key === null || known.requests.length === 0) return;
-      await post(tx, { userId, key: known.key, message: quietMessage(now) });
-      await put(tx, { ...known, requests: [] });
-      return;
-    }
-    const isNews = ids.some((id) => !known.requests.includes(id));
-    const isOpen = known.key !== null && known.requests.length > 0;
-    const isFresh = isOpen && now >= known.openedAt && now - known.openedAt < gatherMs;
-    if (known.key !== null && isOpen && (!isNews || isFresh)) {
-      await post(tx, { userId, key: known.key, message: digestMessage(requests, deps.linkTo) });
-      await put(tx, { ...known, requests: ids });
-      return;
-    }
-    if (known.key !== null && isOpen) await post(tx, { userId, key: known.key, message: movedMessage() });
-    const key = `digest:${userId}:${known.revision + 1}`;
-    await post(tx, { userId, key, message: digestMessage(requests, deps.linkTo) });
-    await put(tx, { ...known, key, openedAt: now, pingedAt: now, requests: ids });
+  if (request === null) return undefined;
+  const waitsFor = await askedAndAble(deps, request);
+  if (isRefusal(waitsFor)) return { againAt: deps.clock.now() + retryDelayMs };
+  const shown = (await deps.store.digests.loud()).filter((one) => one.requests.includes(request.id));
+  const userIds = new Set([...waitsFor, ...shown.map((one) => one.userId)]);
+  if (userIds.size === 0) return undefined;
+  const isCurrent = await deps.store.transact(async (tx) => {
+    // Another job, perhaps of another replica, may have shown a later state already.
+    if ((await tx.requests.get(request.id))?.revision !== request.revision && mayWait(request)) return false;
+    let pending: Promise<readonly Request[]> | undefined;
+    const others = (): Promise<readonly Request[]> => (pending ??= publicPending(tx));
+    for (const userId of userIds)
+      await updateDigest(deps, tx, { userId, request, waits: waitsFor.includes(userId), others });
+    return true;
   });
+  deps.nudge();
+  return isCurrent ? undefined : { againAt: deps.clock.now() };
+}
+
+const mayWait = ({ state }: Request): boolean => state === "planned" || state === "pending" || state === "approved";
+
+async function askedAndAble(deps: Deps, request: Request): Promise<readonly string[] | Refusal> {
+  const { state, requirement, asked } = request;
+  if (state !== "pending" || requirement === null || asked === undefined || hasExpired(request, deps.clock.now()))
+    return [];
+  // Its approvers have the card itself in their direct messages.
+  if ((await privateIncidentOf(deps.store, request)) !== null) return [];
+  const members = await candidatesOf(deps.people, request, requirement);
+  if (isRefusal(members)) return members;
+  const { eligible } = waitingFor(request, await withCandidates(deps.people, members, asked.userIds));
+  return eligible.map(({ userId }) => userId).filter((userId) => asked.userIds.includes(userId));
+}
+
+async function publicPending(tx: Tx): Promise<readonly Request[]> {
+  const all = await tx.requests.list({ states: ["pending"], limit: maxRequests });
+  const ofIncidents = all.flatMap(({ id, incident }) => (incident === undefined ? [] : [id]));
+  const hidden = ofIncidents.length === 0 ? new Map() : await tx.incidents.ofPrivate(ofIncidents);
+  return all.filter(({ id }) => !hidden.has(id));
+}
+
+interface Update {
+  readonly userId: string;
+  readonly request: Request;
+  /** Whether the request waits for this person. */
+  readonly waits: boolean;
+  readonly others: () => Promise<readonly Request[]>;
+}
+
+async function updateDigest(deps: Deps, tx: Tx, { userId, request, waits, others }: Update): Promise<void> {
+  const known = (await tx.digests.get(userId)) ?? emptyDigest(userId);
+  const now = deps.clock.now();
+  const isListed = known.requests.includes(request.id);
+  const { alerted } = request.called ?? {};
+  const alertedAt = waits && alerted?.userIds.includes(userId) === true ? alerted.at : 0;
+  const isAlert = alertedAt > known.openedAt;
+  // A later version needs a new button.
+  if (waits === isListed && !isAlert && (!waits || request.version === 1)) return;
+  const rest = known.requests.filter((id) => id !== request.id);
+  const kept =
+    rest.length === 0 ? [] : (await others()).filter((one) => rest.includes(one.id) && !hasExpired(one, now));
+  const requests = waits ? [request, ...kept] : kept;
+  const ids = requests.map(({ id }) => id);
+  const message = requests.length === 0 ? quietMessage(now) : digestMessage(requests, deps.linkTo);
+  const openKey = known.requests.length > 0 ? known.key : null;
+  const isFresh = now >= known.openedAt && now - known.openedAt < gatherMs;
+  if (openKey !== null && !isAlert && (isListed || isFresh)) {
+    await post(tx, { userId, key: openKey, message });
+    await put(tx, { ...known, requests: ids });
+    return;
+  }
+  if (openKey !== null) await post(tx, { userId, key: openKey, message: movedMessage() });
+  const key = `digest:${userId}:${known.revision + 1}`;
+  await post(tx, { userId, key, message });
+  // The alert's time may be of another replica's clock.
+  await put(tx, { ...known, key, openedAt: Math.max(now, alertedAt), pingedAt: now, requests: ids });
 }
 
 function emptyDigest(userId: string): SentDigest {

@@ -1,5 +1,6 @@
 // Sends a private request's card to its approvers by direct message, since they may be outside the incident.
 
+import { reviewButton } from "../../changes/render/review.ts";
 import { notice } from "../../core/messages/notice.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
@@ -34,8 +35,10 @@ export async function storeWithCard(deps: Deps, tx: Tx, next: Request): Promise<
 /** A mention in a private channel notifies nobody outside it. */
 export async function remindDirectly(tx: Tx, request: Request, people: readonly PersonRef[]): Promise<void> {
   for (const { userId } of people) {
-    const next = request.directTo?.includes(userId) ? "Its card is above." : "Please find somebody who can approve it.";
-    const said = notice("warn", [`The private request ${request.id} still needs ${request.says}. ${next}`]);
+    const hasCard = request.directTo?.includes(userId) === true;
+    const next = hasCard ? "Its card is above." : "Please find somebody who can approve it.";
+    const text = [`The private request ${request.id} still needs ${request.says}. ${next}`];
+    const said = notice("warn", text, hasCard ? [reviewButton(request)] : []);
     await tx.outbox.put(postTo(userId, `remind:${request.id}:${request.revision}:${userId}`, said));
   }
 }

@@ -1,37 +1,56 @@
-// Renders App Home: requests that wait for the person, their own requests and access, and temporary settings.
+// Renders App Home: what is broken, what waits for the person, and their targets, requests and access.
 
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { grantParts } from "../../changes/render/grant.ts";
 import { lookingParts, stateIcons, stateOf } from "../../changes/render/request.ts";
-import { code, type Icon, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
+import { calledText, remindButtons, reviewButton } from "../../changes/render/review.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import {
+  type Button,
+  code,
+  type Icon,
+  type Message,
+  message,
+  type Part,
+  type Text,
+  time,
+} from "../../core/messages/message.ts";
+import { buttonRow } from "../../core/messages/notice.ts";
 import type { Person } from "../../core/person.ts";
 import { policyRequesterOf } from "../../core/policy/policy.ts";
-import type { Request } from "../../core/records/request.ts";
+import { changedObjects } from "../../core/records/plan.ts";
+import { isOver, type Request } from "../../core/records/request.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { missingApprovalsOf } from "../decide/eligibility.ts";
 import { expiredGroupsParts } from "../decide/expired-groups.ts";
 import type { Deps } from "../deps.ts";
+import type { CommandDeps } from "../handling.ts";
 import { idOnly } from "../privacy/messages.ts";
 import { directKey } from "../privacy/of-request.ts";
 import { Visibility } from "../privacy/visibility.ts";
-import { requestLine } from "../render/digest.ts";
-import { cardStatus, onCallByGroup } from "./card-status.ts";
+import { isUrgent, requestLine } from "../render/digest.ts";
+import { onCallByGroup } from "./card-status.ts";
+import { brokenParts, mayRead } from "./home-broken.ts";
 import { cardKey } from "./messages.ts";
 import { delegationParts, haltAndFreezeParts } from "./temporary.ts";
 
-/** A Home holds a hundred blocks (docs.slack.dev/reference/views/home-tab-views): three for each of these, two for each of those, leave room for the rest. */
-const maxWaiting = 12;
+/** A Home holds a hundred blocks (docs.slack.dev/reference/views/home-tab-views). These leave room for what is broken. */
+const maxWaiting = 8;
 const maxGrants = 8;
+const maxMine = 5;
+const maxTargets = 5;
 
-/** Votes are cast on a request's own card only, so what waits links to it. */
-export async function renderHome(deps: Deps, person: Person): Promise<Message> {
+/** A section without rows is left out, and so is one that the person may not read. */
+export async function renderHome(handling: CommandDeps, person: Person): Promise<Message> {
+  const { deps } = handling;
   const me = person.account.userId;
-  const [pending, mine, access, lately] = await Promise.all([
-    deps.store.requests.list({ states: ["pending"], limit: 25 }),
-    deps.store.requests.list({ requesterUserId: me, limit: 10 }),
+  const [pending, mine, access, lately, broken] = await Promise.all([
+    deps.store.requests.list({ states: ["pending"], limit: 100 }),
+    deps.store.requests.list({ requesterUserId: me, limit: 20 }),
     deps.store.grants.list({ states: ["planned", "active", "ending"], beneficiaryUserId: me, limit: maxGrants }),
     deps.store.requests.list({ states: ["done", "failed", "unconfirmed", "unknown"], limit: 5 }),
+    brokenParts(handling, person),
   ]);
   const unseen = await new Visibility(deps, { person, channelId: "" }).hidden(
     [...pending, ...lately].flatMap(({ id, incident }) => (incident === undefined ? [] : [id])),
@@ -45,61 +64,67 @@ export async function renderHome(deps: Deps, person: Person): Promise<Message> {
     person,
     pending.filter(({ id }) => !unseen.has(id)),
   );
-  const hidden = hiddenReason(deps, person, "approvals");
-  const mayRead = (verb: string): boolean => hiddenReason(deps, person, verb) === null;
-  const ofFeatures = await Promise.all(deps.features.map((feature) => feature.home?.(deps, mayRead) ?? []));
-  const parts: Part[] = [
+  const mayUse = (verb: string): boolean => isAllowed(deps, person, verb);
+  const ofFeatures = (await Promise.all(deps.features.map((feature) => feature.home?.(deps, mayUse) ?? []))).flat();
+  const shownMine = mine.toSorted((a, b) => Number(isOver(a)) - Number(isOver(b))).slice(0, maxMine);
+  const ofOthers = mayUse("approvals") ? lately.filter(({ id }) => !shownMine.some((own) => own.id === id)) : [];
+  const sections = [
+    section("warn", "Broken now", [...ofFeatures.filter(({ kind }) => kind !== "buttons"), ...broken]),
+    section("wait", "Waiting for me", [
+      ...forMe.slice(0, maxWaiting).flatMap((one) => waitingParts(deps, one)),
+      ...uncounted(forMe.length),
+    ]),
+    section("info", "My recent targets", buttonRow(targetButtons(deps, person, mine))),
+    section("info", "My requests", shownMine.flatMap(ownParts)),
+    section("info", "My access", access.flatMap(grantParts)),
+    section("info", "Temporary", [
+      ...(mayUse("temp") ? await haltAndFreezeParts(deps) : []),
+      ...(await delegationParts(deps, me)),
+    ]),
+    section("ok", "Recent changes", ofOthers.flatMap(lineOrId)),
+  ].flat();
+  return message(`${forMe.length} waiting for you`, [
     ...expiredGroupsParts(person),
-    ...ofFeatures.flat(),
-    ...section(
-      "Waiting for me",
-      [...forMe.slice(0, maxWaiting).flatMap((one) => waitingParts(deps, one)), ...uncounted(forMe.length)],
-      "Nothing waits for you.",
-    ),
-    { kind: "line" },
-    ...section(
-      "My requests",
-      mine.map(line),
-      "You have not requested anything yet. To see what you can do: `/ops help`",
-    ),
-    { kind: "line" },
-    ...section("My access", access.flatMap(grantParts), "You have no temporary access."),
-    { kind: "line" },
-    ...section(
-      "Temporary",
-      [...(await generalParts(deps, person)), ...(await delegationParts(deps, me))],
-      temporaryEmpty,
-    ),
-    { kind: "line" },
-    ...section("Recent changes", hidden === null ? lately.flatMap(lineOrId) : [], hidden ?? "Nothing yet."),
-    { kind: "small", text: ["Updated ", time(deps.clock.now()), ". Open this page again to refresh it."] },
-  ];
-  return message(`${forMe.length} waiting for you`, parts);
+    ...(sections.length > 0 ? sections : [{ kind: "text", text: sentence(nothingToShow) } as const]),
+    ...ofFeatures.filter(({ kind }) => kind === "buttons"),
+    { kind: "small", text: ["Open this page again to refresh it. Updated ", time(deps.clock.now())] },
+  ]);
 }
 
-const temporaryEmpty = "No freeze, no halt, no delegation.";
+const nothingToShow = "Nothing waits for you. To see what you can do: `/ops help`";
 
-async function generalParts(deps: Deps, person: Person): Promise<readonly Part[]> {
-  const hidden = hiddenReason(deps, person, "temp");
-  return hidden === null ? haltAndFreezeParts(deps) : [{ kind: "small", text: [hidden] }];
+const workloadKinds: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet", "Rollout"];
+
+/** The workloads that the person last requested changes for. Each button shows how one is doing. */
+function targetButtons(deps: Deps, person: Person, mine: readonly Request[]): readonly Button[] {
+  const objects = mine.flatMap(({ plan }) => changedObjects(plan.changes));
+  const byName = new Map(
+    objects.filter(({ kind }) => workloadKinds.includes(kind.kind)).map((one) => [fullName(one), one]),
+  );
+  const cluster = (name: string): string => (deps.clusters.all().length > 1 ? `${name}:` : "");
+  return [...byName]
+    .slice(0, maxTargets)
+    .filter(([, object]) => mayRead(deps, person, "status", object))
+    .map(([name, one]) => ({
+      action: "run-command",
+      label: `${cluster(one.cluster)}${one.namespace}/${one.name}`,
+      value: `status ${name}`,
+    }));
 }
 
-/**
- * Everybody has a Home, so general sections need a rule that allows the same read. Returns why one is hidden, or null.
- */
-function hiddenReason(deps: Deps, person: Person, verb: string): string | null {
+/** Everybody has a Home, so general sections need a rule that allows the same read. */
+function isAllowed(deps: Deps, person: Person, verb: string): boolean {
   const about = { args: {}, places: [], risks: [], dryRun: false, now: deps.clock.now() };
   const decision = decidePolicy(deps.policy(), { ...about, verb, verbKind: "read", who: policyRequesterOf(person) });
-  return decision.kind === "deny" ? `Not shown: ${decision.reason}` : null;
+  return decision.kind !== "deny";
 }
 
 interface ForMe {
   readonly request: Request;
   readonly isOnShift: boolean;
-  readonly missing: string;
 }
 
-/** Lists what this person could approve now: on-call requests first, then by expiry. */
+/** Lists what this person could approve now: those of a P0 or P1 first, then on-call requests, then by expiry. */
 async function waitingFor(deps: Deps, person: Person, pending: readonly Request[]): Promise<readonly ForMe[]> {
   const me = person.account.userId;
   const found = await Promise.all(
@@ -111,37 +136,30 @@ async function waitingFor(deps: Deps, person: Person, pending: readonly Request[
       const direct = request.directTo?.includes(me)
         ? await deps.store.outbox.sent(directKey(cardKey(request), me))
         : null;
-      return [
-        {
-          request: { ...request, card: direct ?? request.card },
-          isOnShift,
-          missing: (await cardStatus(deps, request)).missing,
-        },
-      ];
+      return [{ request: { ...request, card: direct ?? request.card }, isOnShift }];
     }),
   );
-  return found
-    .flat()
-    .toSorted((a, b) => Number(b.isOnShift) - Number(a.isOnShift) || a.request.expiresAt - b.request.expiresAt);
+  const rank = ({ request, isOnShift }: ForMe): number => (isUrgent(request) ? 0 : isOnShift ? 1 : 2);
+  return found.flat().toSorted((a, b) => rank(a) - rank(b) || a.request.expiresAt - b.request.expiresAt);
 }
 
-function waitingParts(deps: Deps, { request, isOnShift, missing }: ForMe): readonly Part[] {
-  const text = requestLine(request, { linkTo: deps.linkTo, missing });
+function waitingParts(deps: Deps, { request, isOnShift }: ForMe): readonly Part[] {
+  const text = requestLine(request, deps.linkTo);
   return [
-    { kind: "text", icon: "wait", text: isOnShift ? [...text, " You are on call."] : text },
+    { kind: "text", text: isOnShift ? [...text, " You are on call."] : text },
     ...lookingParts(request),
-    { kind: "buttons", buttons: [{ action: "show-request", label: "Show", value: request.id }] },
+    { kind: "buttons", buttons: [reviewButton(request), { action: "show-request", label: "Show", value: request.id }] },
   ];
 }
 
-const icons: ReadonlyMap<string, Icon> = new Map([
-  ["Waiting for me", "wait"],
-  ["Recent changes", "ok"],
-]);
+function ownParts(request: Request): readonly Part[] {
+  const called = request.isUnreadable === true ? [] : calledText(request);
+  if (called.length === 0) return [line(request)];
+  return [line(request), { kind: "small", text: called }, ...buttonRow(remindButtons(request))];
+}
 
-function section(title: string, rows: readonly Part[], empty: string): readonly Part[] {
-  const heading: Part = { kind: "heading", icon: icons.get(title) ?? "info", text: title };
-  return [heading, ...(rows.length === 0 ? [{ kind: "text", text: sentence(empty) } as const] : rows)];
+function section(icon: Icon, title: string, rows: readonly Part[]): readonly Part[] {
+  return rows.length === 0 ? [] : [{ kind: "heading", icon, text: title }, ...rows, { kind: "line" }];
 }
 
 function uncounted(all: number): readonly Part[] {

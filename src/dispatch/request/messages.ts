@@ -1,9 +1,12 @@
 // Builds the outbox messages for a request's transitions. Pure, so that they are stored in the same transaction.
 
 import type { Effect } from "../../approvals/lifecycle/events.ts";
+import { type IsMatched, matchedRisks } from "../../approvals/policy/matched-risks.ts";
+import { reviewButton } from "../../changes/render/review.ts";
 import { parseRequestId, type RequestId } from "../../core/ids.ts";
 import type { Json } from "../../core/json/json.ts";
 import { message, person } from "../../core/messages/message.ts";
+import { buttonRow } from "../../core/messages/notice.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
 import { isApprovedWithRun, isOver, type Request } from "../../core/records/request.ts";
@@ -27,7 +30,7 @@ export function requestOfCard(key: string): RequestId | null {
 }
 
 /** The dependencies for rendering a card. */
-export type CardDeps = Pick<Deps, "verbs">;
+export type CardDeps = Pick<Deps, "verbs" | "policy">;
 
 /** Returns the messages for one effect of a transition. Audit records, jobs and locks have none. */
 export function messagesOf(
@@ -42,7 +45,8 @@ export function messagesOf(
     case "ask": {
       // Where there is nobody to name, the approvals channel itself is told.
       const isAnybody = effect.mentioned.length + effect.named.length > 0;
-      const says = isAnybody ? approvalRequestMessage(request, effect) : unansweredMessage(request, deps.linkTo);
+      const asks = isAnybody ? approvalRequestMessage(request, effect) : unansweredMessage(request, deps.linkTo);
+      const says = { ...asks, parts: [...asks.parts, ...buttonRow(isAnybody ? [reviewButton(request)] : [])] };
       return [
         { ...inThread(request, `ask:${request.id}:${request.revision}`, says), ...(isAnybody ? {} : atTop(request)) },
       ];
@@ -70,7 +74,9 @@ export function cardOf(
   const isWaiting = request.state === "pending" || request.state === "planned";
   const needed = missing ?? (isWaiting ? request.says : undefined);
   const standing = needed === undefined ? null : { missing: needed, eligible: [], because: "" };
-  return card(request, requestCard({ request, standing, progress, undoCommand: undoCommand(deps, request) }));
+  const facts = { request, standing, progress, undoCommand: undoCommandOf(deps, request) };
+  const isMatched: IsMatched = (risk) => matchedRisks(deps.policy(), request)(risk);
+  return card(request, requestCard({ ...facts, isMatched }));
 }
 
 /** The card that was voted on says that it no longer counts, and keeps what it showed. */
@@ -78,9 +84,11 @@ export function replacedCardOf(request: Request, changed: readonly string[]): Ou
   return card(request, replacedCard(request, changed));
 }
 
-function undoCommand(deps: Pick<Deps, "verbs">, request: Request): string | null {
+export function undoCommandOf(deps: Pick<Deps, "verbs">, request: Request): string | null {
   const { undo } = request.plan;
-  if (undo.kind === "none") return null;
+  // Neither the undo of an automatic undo is offered, nor one that has run.
+  const state = request.autoUndo?.state;
+  if (undo.kind === "none" || request.undoes !== undefined || state === "requested" || state === "undone") return null;
   const action = deps.verbs.get(undo.invocation.verb);
   return action === undefined ? null : `${commandText(action, undo.invocation.args)} --dry-run`;
 }
@@ -100,8 +108,10 @@ function card(request: Request, says: OutboxMessage["message"]): OutboxMessage {
 function resultOf(deps: CardDeps, request: Request): readonly OutboxMessage[] {
   const { askedIn, card: posted } = request;
   if (askedIn.channelId === posted.channelId) return [];
+  // The card of its automatic undo stands there, and says more.
+  if (request.state === "superseded" && ["requested", "held"].includes(request.autoUndo?.state ?? "")) return [];
   const to = { channelId: askedIn.channelId, thread: askedIn.ts === null ? null : { ts: askedIn.ts } };
-  const says = resultMessage(request, undoCommand(deps, request));
+  const says = resultMessage(request, undoCommandOf(deps, request));
   return [{ key: `result:${request.id}`, living: false, to, message: says, request: request.id, lane: "answer" }];
 }
 

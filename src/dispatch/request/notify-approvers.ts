@@ -1,32 +1,31 @@
 // The job that notifies a request's approvers at each escalation level, looking up who can approve at that time.
 
-import { approversToNotify, type OnCallByGroup } from "../../approvals/lifecycle/approvers-to-notify.ts";
-import { parseEscalationJob } from "../../approvals/lifecycle/escalation.ts";
-import type { EscalationLevel } from "../../approvals/lifecycle/events.ts";
-import { type Candidate, waitingFor } from "../../approvals/quorum/eligible.ts";
-import { isOwn } from "../../approvals/quorum/own-request.ts";
-import type { GroupName } from "../../core/ids.ts";
+import { isRaisedJob, parseEscalationJob } from "../../approvals/lifecycle/escalation.ts";
+import { waitingFor } from "../../approvals/quorum/eligible.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Job } from "../../core/ports/store.ts";
-import { activeVotes, hasExpired, type Request } from "../../core/records/request.ts";
+import { hasExpired, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { isDeactivated } from "../deactivated.ts";
 import { candidatesOf } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
-import { onCallByGroup } from "./card-status.ts";
+import { callMissing } from "./calls.ts";
 import { gatherMs, markNotified } from "./digest.ts";
 import { remindDirectly, sendDirectCards } from "./direct-cards.ts";
 import { transition } from "./transition.ts";
+import { toAsk } from "./whom-to-ask.ts";
 
 /** Retry delay while the directory is down, so that nobody is asked wrongly or forgotten. */
 const retryDelayMs = 30_000;
 
+/** A call waits this long for the directory, or for the card. */
+const callAgainMs = 5_000;
+
 export async function notifyDueApprovers(deps: Deps, job: Job): Promise<undefined | { readonly againAt: number }> {
   const due = parseEscalationJob(job.id);
   const request = await deps.store.requests.get(job.request);
-  if (due === null || request === null || request.requirement === null) return undefined;
-  if (hasExpired(request, deps.clock.now())) return undefined;
+  if (request === null || request.requirement === null || hasExpired(request, deps.clock.now())) return undefined;
+  if (due === null) return isRaisedJob(job.id) ? callOthers(deps, request, "raise") : undefined;
   const isPrivate = (await privateIncidentOf(deps.store, request)) !== null;
   // It can be vetoed until it starts.
   if (isPrivate && request.state === "approved" && !(await sendDirectCards(deps, request, [])))
@@ -43,7 +42,7 @@ export async function notifyDueApprovers(deps: Deps, job: Job): Promise<undefine
   const { people, why } = await toAsk(deps, request, { ring: due.ring, candidates });
   const { mentioned, named } = await splitByRecentPing(deps, people);
   const event = { kind: "ring", version: due.version, ring: due.ring, mentioned, named, why } as const;
-  await transition(deps, request.id, event, {
+  const rung = await transition(deps, request.id, event, {
     also: async (tx, next) => {
       if (isPrivate && (due.ring === 2 || due.ring === 3) && next.asked?.rung === due.ring)
         await remindDirectly(tx, next, people);
@@ -51,52 +50,22 @@ export async function notifyDueApprovers(deps: Deps, job: Job): Promise<undefine
       return null;
     },
   });
-  return undefined;
+  if (due.ring === 2 || due.ring === 3) return undefined;
+  return callOthers(
+    deps,
+    isRefusal(rung) ? request : rung,
+    due.ring === "turn" || request.version > 1 ? "change" : "posting",
+  );
 }
 
-async function toAsk(
+async function callOthers(
   deps: Deps,
   request: Request,
-  { ring, candidates }: { ring: EscalationLevel | "turn"; candidates: readonly Candidate[] },
-): Promise<ReturnType<typeof approversToNotify>> {
-  const requirement = request.requirement ?? { ping: "none" };
-  const { eligible, lapsed } = waitingFor(request, candidates);
-  const able = [...eligible, ...lapsed].map((person) => ({ person, groups: groupsIn(candidates, person) }));
-  const shifts = await onCallByGroup(deps, request);
-  const skipsOnCall = requirement.ping !== "none" && (await hasDeactivatedShift(deps, shifts));
-  return approversToNotify(ring, {
-    requirement: skipsOnCall ? { ping: "all" } : requirement,
-    able,
-    rung: request.asked?.rung ?? 0,
-    shifts,
-    escalation: ring === 3 ? await escalation(deps, request) : [],
-    before: new Set(request.asked?.userIds),
-  });
-}
-
-/** Whether everybody on call for one of the groups is deactivated. */
-async function hasDeactivatedShift({ people }: Deps, shifts: OnCallByGroup): Promise<boolean> {
-  for (const userIds of shifts.values()) {
-    const deactivated = await Promise.all([...(userIds ?? [])].map((userId) => isDeactivated(people, userId)));
-    if (deactivated.length > 0 && deactivated.every(Boolean)) return true;
-  }
-  return false;
-}
-
-function groupsIn(candidates: readonly Candidate[], person: PersonRef): readonly GroupName[] {
-  return candidates
-    .filter((one) => one.person.human === person.human)
-    .flatMap(({ groups, lapsedGroups = [] }) => [...groups, ...lapsedGroups]);
-}
-
-/** These people may be unable to approve, but can find somebody. A group that can't be looked up is left out. */
-async function escalation(deps: Deps, request: Request): Promise<readonly PersonRef[]> {
-  const groups = request.requirement?.escalateTo ?? [];
-  const members = await Promise.all(groups.map((group) => deps.people.members(group)));
-  const voted = new Set(activeVotes(request).map((vote) => vote.human));
-  return members
-    .flatMap((found) => (isRefusal(found) ? [] : found.map(({ isLapsed: _, ...person }) => person)))
-    .filter(({ human }) => !isOwn(request, human) && !voted.has(human));
+  after: Parameters<typeof callMissing>[2],
+): Promise<undefined | { readonly againAt: number }> {
+  const again = await callMissing(deps, request, after);
+  if (again === null) return undefined;
+  return { againAt: again === "soon" ? deps.clock.now() + callAgainMs : again };
 }
 
 /** People who were notified a moment ago are named without a mention. Their digest lists the request. */

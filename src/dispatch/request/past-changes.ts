@@ -15,7 +15,9 @@ export function pastChangesPort(deps: Pick<Deps, "store">): PastChanges {
       const hidden = await deps.store.incidents.ofPrivate(written.map(({ id }) => id));
       return written.map((request) => {
         const { invocation, plan, state } = request;
-        return { invocation, plan, state, credit: hidden.has(request.id) ? "" : creditOf(request) };
+        const isWorse = request.afterChange?.verdict?.kind === "worse";
+        const isUndone = request.autoUndo?.state === "undone";
+        return { invocation, plan, state, isWorse, isUndone, credit: hidden.has(request.id) ? "" : creditOf(request) };
       });
     },
     async creditOf(text) {

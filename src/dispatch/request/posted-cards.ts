@@ -1,9 +1,10 @@
 // Records where a request's card was posted, and finds posted cards that a killed process failed to record.
 
-import { StoreUnavailable } from "../../core/ports/store.ts";
+import { StoreUnavailable, type Tx } from "../../core/ports/store.ts";
 import type { SentMessage } from "../../core/records/outbox.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
+import { storeWithCard } from "./direct-cards.ts";
 import { cardKey, requestOfCard } from "./messages.ts";
 import { scheduleNotifications } from "./notify-others.ts";
 import { refreshCard } from "./refresh-card.ts";
@@ -31,6 +32,18 @@ async function recordCardPosition(deps: Deps, request: Request, { ts }: SentMess
       },
     );
   } else if (request.card.ts !== ts) await transition(deps, request.id, { kind: "reposted", cardTs: ts });
+}
+
+/** Until the new card is posted no other button opens the vote form, so deleting a card hides no request from its readers. */
+export async function repostDeletedCard(
+  deps: Deps,
+  tx: Tx,
+  { key, ts }: Pick<SentMessage, "key" | "ts">,
+): Promise<void> {
+  const id = requestOfCard(key);
+  const request = id === null ? null : await tx.requests.get(id);
+  if (request?.state !== "pending" || request.card.ts !== ts || request.isUnreadable === true) return;
+  await storeWithCard(deps, tx, { ...request, revision: request.revision + 1, card: { ...request.card, ts: null } });
 }
 
 /** Requests in memory at once: each may hold a large manifest. */

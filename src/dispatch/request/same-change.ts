@@ -76,10 +76,10 @@ function isComparable({ plan, isUnreadable }: Request): boolean {
 }
 
 function termsOf(request: Request): string {
-  const { end, notBefore, access, followUp, commit, isInDrill, drill } = request.plan;
+  const { end, notBefore, access, followUp, commit, isInDrill, drill, undoIfWorse } = request.plan;
   const granted = access && [access.kind, access.role, access.where, access.beneficiary.userId, access.lengthMs];
   const terms = [end, notBefore, granted, followUp, commit, isInDrill, drill !== undefined, request.endsWith];
-  return withoutStamps(JSON.stringify(terms), request);
+  return withoutStamps(JSON.stringify([...terms, undoIfWorse?.title]), request);
 }
 
 function commandOf(request: Request): string {

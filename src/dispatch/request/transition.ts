@@ -9,13 +9,16 @@ import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { prunedRefusal } from "../../core/verbs/find-request.ts";
+import { scheduleCheck } from "../after-change/schedule.ts";
 import { appendAudit } from "../append-audit.ts";
+import { syncAutoUndo } from "../auto-undo/record.ts";
 import { lookUpVoters, type VoterLookup, votersOf } from "../decide/eligibility.ts";
 import type { Deps } from "../deps.ts";
 import { onTransition } from "../hooks.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
 import { stopSyncLater } from "../syncs/started.ts";
 import { syncTemporaryChange } from "../temporary/record.ts";
+import { closeAnnouncement } from "./announcement.ts";
 import { messagesOf, replacedCardOf } from "./messages.ts";
 import { haltFor, haltKindOf } from "./on-hold.ts";
 import { refreshCard } from "./refresh-card.ts";
@@ -108,9 +111,11 @@ async function stepStored(
     await onTransition(deps, tx, next.request);
     await syncTemporaryChange(deps, tx, next.request);
     await stopSyncLater(tx, next.request, context.now);
+    await scheduleCheck(tx, next.request, context.now);
     if (event.kind === "replanned" && next.request.version !== request.version)
       await tx.outbox.put(replacedCardOf(request, event.changed));
     await writeEffects(deps, tx, next.request, next.effects);
+    await syncAutoUndo(deps, tx, next.request);
     return next;
   });
 }
@@ -118,6 +123,7 @@ async function stepStored(
 /** Writes the effects of a transition in their order: audit records, jobs, locks and messages. */
 export async function writeEffects(deps: Deps, tx: Tx, request: Request, effects: readonly Effect[]): Promise<void> {
   const halted = effects.some(({ kind }) => kind === "card") ? await haltFor(tx, request.requester) : null;
+  const told = await withAccessEnd(tx, request);
   const records: AuditRecord[] = [];
   for (const effect of effects) {
     if (effect.kind === "audit") records.push(await appendAudit(tx, effect.event, deps.channels.audit));
@@ -130,9 +136,17 @@ export async function writeEffects(deps: Deps, tx: Tx, request: Request, effects
         dueAt: effect.dueAt,
         ...(effect.job === "execute" ? { targets: lockKeys(request.plan) } : {}),
       });
-    for (const outgoing of messagesOf(deps, request, { effect, halted })) await tx.outbox.put(outgoing);
+    for (const outgoing of messagesOf(deps, told, { effect, halted })) await tx.outbox.put(outgoing);
   }
+  if (effects.some(({ kind }) => kind === "card")) await closeAnnouncement(tx, request);
   for (const feature of deps.features) await feature.onRecorded?.(deps, tx, request, records);
+}
+
+/** The grant was activated or extended earlier in the same transaction. */
+async function withAccessEnd(tx: Tx, request: Request): Promise<Request> {
+  const { access } = request.plan;
+  const grant = request.state === "done" && access !== undefined ? await tx.grants.get(access.grant) : null;
+  return grant?.state === "active" && grant.endsAt !== null ? { ...request, accessUntil: grant.endsAt } : request;
 }
 
 function whyOf(error: unknown): { readonly why: string } {

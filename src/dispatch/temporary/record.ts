@@ -4,12 +4,13 @@ import type { RequestId } from "../../core/ids.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import { roleOf } from "../../core/kube/role.ts";
 import type { Person } from "../../core/person.ts";
+import type { RowReads } from "../../core/ports/rows.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import type { TemporaryThing } from "../../core/records/access.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isOver, type Request, type StepRecord } from "../../core/records/request.ts";
-import type { TemporaryChange, TemporaryChangeReads } from "../../core/records/temporary-change.ts";
+import type { TemporaryChange } from "../../core/records/temporary-change.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { onTemporaryChange } from "../hooks.ts";
@@ -26,7 +27,7 @@ export const temporaryChangeJob = (id: RequestId, dueAt: number): Job => ({
  * Refuses a second temporary change on an object, which would restore the first one's value instead of the original.
  */
 export async function checkNoTemporaryChange(
-  temporary: TemporaryChangeReads,
+  temporary: RowReads<TemporaryChange>,
   object: ObjectRef,
   request: string | undefined,
 ): Promise<Refusal | null> {

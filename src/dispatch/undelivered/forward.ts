@@ -1,6 +1,7 @@
 // Sends a dropped message another way: to its incident's new channel, or directly to the people it concerns.
 
 import { code, type Message, message, type Part, type Text } from "../../core/messages/message.ts";
+import { keepButtons } from "../../core/messages/pieces.ts";
 import { TryLater } from "../../core/ports/incident-channels.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Incident } from "../../core/records/incident.ts";
@@ -94,10 +95,10 @@ function withReason({ row, reason, incident }: Dropped, request: Request | null)
 
 /** Votes count on the card itself only. */
 function withoutCardButtons(said: Message): Message {
-  const parts = said.parts.flatMap((part): Part[] => {
-    if (part.kind !== "buttons") return [part];
-    const buttons = part.buttons.filter(({ action }) => action === "run-command" || action === "show-request");
-    return buttons.length === 0 ? [] : [{ ...part, buttons }];
-  });
+  const parts = said.parts.flatMap((part): readonly Part[] =>
+    part.kind === "list"
+      ? [part]
+      : keepButtons([part], ({ action }) => action === "run-command" || action === "show-request"),
+  );
   return { ...said, parts };
 }

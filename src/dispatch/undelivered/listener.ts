@@ -37,7 +37,7 @@ export function outboxListener(deps: Deps): OutboxListener {
 async function reroute(deps: Deps, row: OutboxRow, reason: string): Promise<void> {
   const { incidents } = deps.store;
   const ofChannel = await incidents.inChannel(row.to.channelId);
-  for (const feature of deps.features) await feature.onUndelivered?.(deps, row.to.channelId);
+  for (const feature of deps.features) await feature.onUndelivered?.(deps, row.to.channelId, reason);
   // An incident without a channel of its own posts in another one.
   const incident = ofChannel?.id ?? /^inc-\d+(?=:)/.exec(row.key)?.[0];
   await deps.store.transact(async (tx) =>

@@ -33,3 +33,16 @@ function mac({ request, choice, userId }: TokenSubject, issuedAt: number): strin
   const content = [request.id, request.version, request.plan.digest, choice, userId, issuedAt].join("\n");
   return createHmac("sha256", request.nonce).update(content).digest("base64url");
 }
+
+/**
+ * Proves that the server showed a button for this version to this person. It goes only where the bot's token can't read:
+ * App Home, forms, and answers that one person sees.
+ */
+export function buttonToken({ id, version, nonce }: Request, userId: string): string {
+  return createHmac("sha256", nonce).update(["button", id, version, userId].join("\n")).digest("hex").slice(0, 32);
+}
+
+export function isButtonToken(token: string, request: Request, userId: string): boolean {
+  const [given, right] = [Buffer.from(token), Buffer.from(buttonToken(request, userId))];
+  return given.length === right.length && timingSafeEqual(given, right);
+}

@@ -1,52 +1,33 @@
 // Opens the vote form from the stored request, and casts or withdraws a vote.
 
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
+import { matchedRisks } from "../../approvals/policy/matched-risks.ts";
 import { examplesOf } from "../../approvals/policy/reason.ts";
-import { checkVote, formatApprovalDemands } from "../../approvals/quorum/may-vote.ts";
+import { checkVote } from "../../approvals/quorum/may-vote.ts";
 import { stepUpFor } from "../../approvals/quorum/step-up.ts";
-import {
-  diffAttachment,
-  planParts,
-  requestFields,
-  sentence,
-  stateOf,
-  voteParts,
-} from "../../changes/render/request.ts";
-import { parseRequestId, type RequestId } from "../../core/ids.ts";
-import { bold, code, type Message, message, type Part, person } from "../../core/messages/message.ts";
+import { sentence, stateOf } from "../../changes/render/request.ts";
+import type { RequestId } from "../../core/ids.ts";
+import { code, type Message, message, person } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
 import type { StepUp } from "../../core/policy/policy.ts";
 import type { CardOrigin, Origin, Reply, VoteForm, VoteInput } from "../../core/ports/surface.ts";
 import type { Request, StepUpProof } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { sentence as commands } from "../../core/verbs/command-text.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent, requestEvent } from "../audit-events.ts";
 import { lookUpVoters } from "../decide/eligibility.ts";
 import type { Deps, PendingStepUp } from "../deps.ts";
+import { formContext } from "../lookups/for-form.ts";
 import { checkFirstDelivery } from "../once.ts";
+import { belongsTo, privateRefusal } from "../privacy/messages.ts";
 import { directKey } from "../privacy/of-request.ts";
-import { incidentParts } from "../render/card-incident.ts";
+import { Visibility } from "../privacy/visibility.ts";
+import { formBody } from "../render/vote-form.ts";
 import { cardKey } from "../request/messages.ts";
 import { recheckIncidentPowers } from "../request/powers.ts";
 import { transition } from "../request/transition.ts";
+import { isOwnButton, isOwnCard, readCardValue } from "./own-buttons.ts";
 import { isVoteToken, voteToken } from "./vote-token.ts";
-
-/** A button's value: the request and the version that the card showed. */
-export function readCardValue(value: string): { id: RequestId; version: number } | null {
-  const [idText = "", versionText = ""] = value.split(":");
-  const id = parseRequestId(idText);
-  const version = Number(versionText);
-  return id === null || !Number.isSafeInteger(version) ? null : { id, version };
-}
-
-/** Only the request's own card opens a form, so a forged card posted with a stolen token collects no votes. */
-export async function isOwnCard({ store }: Deps, request: Request, card: CardOrigin): Promise<boolean> {
-  if (request.card.channelId === card.channelId && request.card.ts !== null && request.card.ts === card.ts) return true;
-  if (request.directTo === undefined) return false;
-  const key = await store.outbox.keyOf(card.channelId, card.ts);
-  return key === cardKey(request) || request.directTo.some((userId) => key === directKey(cardKey(request), userId));
-}
 
 export async function openVote(
   deps: Deps,
@@ -59,22 +40,34 @@ export async function openVote(
   const stored = named === null ? null : await deps.store.requests.get(named.id);
   const request = stored && (await recheckIncidentPowers(deps, stored));
   if (named === null || request === null) return forgery(deps, voter, value, card.channelId);
-  const refusal = await checkMayOpenVote(deps, { voter, request, choice, version: named.version, card });
+  const refusal = await checkMayOpenVote(deps, { voter, request, choice, ...named, card });
   if (refusal !== null) {
     await recordRefused(deps, request, voter, refusal, card.channelId);
     return refusal;
   }
+  const facts = { ...(await formContext(deps, request, voter)), isMatched: matchedRisks(deps.policy(), request) };
   const rule = choice === "deny" ? "required" : (request.requirement?.reasonToApprove.kind ?? "optional");
   return {
     request: request.id,
     version: request.version,
     choice,
     token: voteToken({ request, choice, userId: voter.account.userId }, deps.clock.now()),
-    body: formBody(request, choice),
+    body: withCardLink(
+      formBody(request, choice, facts),
+      card.ts === request.card.ts ? null : deps.linkTo(request.card),
+      request,
+    ),
     ...(choice === "approve" && request.diffInForm === true ? { showsFiles: true } : {}),
     reason: rule === "optional" ? "optional" : "required",
     reasonHint: reasonHint(request, choice),
   };
+}
+
+/** The card has the file with the whole diff, and Deny. Whoever has a copy of a private card may not be in its channel. */
+function withCardLink(body: Message, url: string | null, { directTo }: Request): Message {
+  if (url === null || directTo !== undefined) return body;
+  const text = ["“Deny” and the attached files are on ", { kind: "link", url, text: "its card" } as const, "."];
+  return { ...body, parts: [...body.parts, { kind: "small", text }] };
 }
 
 interface Wanted {
@@ -82,15 +75,13 @@ interface Wanted {
   readonly request: Request;
   readonly choice: "approve" | "deny";
   readonly version: number;
+  readonly token: string;
   readonly card: CardOrigin;
 }
 
-async function checkMayOpenVote(
-  deps: Deps,
-  { voter, request, choice, version, card }: Wanted,
-): Promise<Refusal | null> {
-  if (request.state === "planned" || (await isStillPosted(deps, request, { voter, card })))
-    return refuse("request-not-posted", `The card of ${request.id} is still being posted.`, "Vote there in a moment.");
+async function checkMayOpenVote(deps: Deps, wanted: Wanted): Promise<Refusal | null> {
+  const { voter, request, choice, version, card } = wanted;
+  if (request.state === "planned" || (await isStillPosted(deps, request, { voter, card }))) return notPosted(request);
   if (request.state !== "pending" && request.state !== "approved") {
     return refuse(
       "request-over",
@@ -102,14 +93,30 @@ async function checkMayOpenVote(
     return refuse(
       "stale-card",
       `${request.id} changed: this card shows version ${version}, and it is now version ${request.version}.`,
-      "Vote on its new card, further down in this channel.",
+      card.channelId === request.card.channelId
+        ? "Vote on its new card, further down in this channel."
+        : `See the new version, and vote on it: \`/ops request ${request.id}\``,
     );
   }
-  if (!(await isOwnCard(deps, request, card))) return forged(request.id);
+  const wrong = (await isOwnCard(deps, request, card)) ? null : await checkAwayFromCard(deps, wanted);
+  if (wrong !== null) return wrong;
   if (request.isUnreadable === true && choice === "approve") return unreadable(request);
   const { eligibilities } = await lookUpVoters(deps.people, request, voter.account.userId);
   return checkVote(request, { human: voter.human, choice }, { now: deps.clock.now(), eligibilities });
 }
+
+/** A forged message collects no votes, and nobody votes on a request whose card the others can't see. */
+async function checkAwayFromCard(deps: Deps, { voter, request, token, card }: Wanted): Promise<Refusal | null> {
+  if (!(await isOwnButton(deps, request, { userId: voter.account.userId, token, card }))) return forged(request.id);
+  if (request.card.ts === null) return notPosted(request);
+  if (request.incident === undefined) return null;
+  // The button may be older than the incident's privacy, or than the person's removal from it.
+  const [hidden] = await new Visibility(deps, { person: voter, channelId: "" }).hidden([request.id]);
+  return hidden === undefined ? null : privateRefusal(belongsTo(...hidden));
+}
+
+const notPosted = ({ id }: Request): Refusal =>
+  refuse("request-not-posted", `The card of ${id} is still being posted.`, "Try again in a moment.");
 
 /** A copy or a moved card shows its buttons a moment before the store knows where it stands. */
 async function isStillPosted(
@@ -121,6 +128,7 @@ async function isStillPosted(
   if (card.channelId === request.card.channelId) return request.card.ts === null;
   const { userId } = voter.account;
   return (
+    card.isPrivate !== true &&
     request.directTo?.includes(userId) === true &&
     (await store.outbox.sent(directKey(cardKey(request), userId))) === null
   );
@@ -141,33 +149,6 @@ function forged(value: string): Refusal {
     `This message is not the bot's own card of a request (${value.slice(0, 40)}).`,
     "Find the real cards with `/ops approvals`. If somebody else posted this one, tell your security team.",
   );
-}
-
-/** Shows exactly what is being approved, from the stored request, risks first. */
-export function formBody(request: Request, choice: "approve" | "deny"): Message {
-  const parts: Part[] = [
-    { kind: "text", text: [bold(request.plan.title)] },
-    ...planParts(request.plan),
-    requestFields(request),
-    ...incidentParts(request),
-    ...voteParts(request),
-    ...demandParts(request, choice),
-    {
-      kind: "small",
-      text: [
-        `Your vote counts for version ${request.version} only. If the plan changes, you are asked again. Digest `,
-        code(request.plan.digest),
-      ],
-    },
-  ];
-  const diff = choice === "approve" && request.diffInForm === true ? diffAttachment(request.plan, request.id) : [];
-  return message(`${choice === "approve" ? "Approve" : "Deny"} ${request.id}`, parts, diff);
-}
-
-/** What an approval takes beyond the click is said before it is given; a denial takes nothing. */
-function demandParts({ requirement }: Request, choice: "approve" | "deny"): readonly Part[] {
-  const words = requirement === null || choice === "deny" ? [] : formatApprovalDemands(requirement);
-  return words.length === 0 ? [] : [{ kind: "text", icon: "info", text: commands(words.join(" ")) }];
 }
 
 function reasonHint(request: Request, choice: "approve" | "deny"): string {
@@ -192,7 +173,9 @@ export async function vote(deps: Deps, voter: Person, input: VoteInput, proof?: 
     if (voted.code !== "step-up-required" || proof !== undefined) return { kind: "refusal", refusal: voted };
     return signInOffered(deps, { voter, request, input, demands: await demandsOf(deps, request, voter) });
   }
-  return { kind: "message", message: thanks(voted, choice), audience: "asker" };
+  // A denial that stops nothing is news to the voter.
+  const closesForm = choice === "approve" || voted.state === "denied";
+  return { kind: "message", message: thanks(voted, choice), audience: "asker", closesForm };
 }
 
 async function demandsOf({ people, clock }: Deps, request: Request, voter: Person): Promise<StepUp | null> {
@@ -230,7 +213,7 @@ async function cast(deps: Deps, { voter, request, input, proof }: VoteAttempt): 
     return refuse(
       "forged-vote",
       `This form of ${request.id} expired, or was opened by somebody else.`,
-      "Open it again with “Review and approve” on the card.",
+      "Open it again with “Review and approve”.",
     );
   }
   await recheckIncidentPowers(deps, request);

@@ -13,6 +13,7 @@ import { runbookChangeIn } from "../../core/records/plan.ts";
 import { activeVotes, awaitsFollowUp, isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
+import { verdictFor } from "../../dispatch/after-change/readers.ts";
 import { missingApprovalsOf } from "../../dispatch/decide/eligibility.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { haltNow } from "../../dispatch/request/on-hold.ts";
@@ -34,7 +35,7 @@ export async function getAgentPlan(
     if (isRefusal(found)) return found;
     const left = until - clock.now();
     if (wait === undefined || wait.signal.aborted || left <= 0 || hasEnded(found.request))
-      return viewOf(handling, found);
+      return viewOf(handling, person, found);
     await clock.wait(Math.min(backoffMs(attempt, { firstMs: 100, maxMs: 1_000 }), left), wait.signal);
   }
 }
@@ -46,8 +47,10 @@ export async function withdraw(
 ): Promise<PlanView | Refusal> {
   const found = await ownPlan(handling, person, id);
   if (isRefusal(found)) return found;
-  if (found.request.state === "cancelled") return viewOf(handling, found);
-  if (found.request.under !== undefined) return hasStarted({ id: found.request.under.request });
+  if (found.request.state === "cancelled") return viewOf(handling, person, found);
+  // People approved a step with its run, and an undo with its change, so only they can stop it.
+  const parent = found.request.under ?? found.request.undoes;
+  if (parent !== undefined) return hasStarted({ id: parent.request });
   const wrong =
     checkReason({ kind: "optional" }, reason, "withdraw") ?? credentialRefusal("reason", credentialKinds(reason ?? ""));
   if (wrong !== null) return wrong;
@@ -55,7 +58,7 @@ export async function withdraw(
   const also = async (_: unknown, next: Request) => (next.execution === null ? null : hasStarted(next));
   const event = { kind: "cancel", by: person, reason: reason?.trim() || null } as const;
   const cancelled = await transition(handling.deps, found.request.id, event, { also });
-  if (!isRefusal(cancelled)) return viewOf(handling, { ...found, request: cancelled });
+  if (!isRefusal(cancelled)) return viewOf(handling, person, { ...found, request: cancelled });
   return cancelled.code === "execution-started" ? hasStarted(found.request) : cancelled;
 }
 
@@ -87,12 +90,13 @@ async function ownPlan(handling: CommandDeps, person: Person, typed: string): Pr
   );
 }
 
-async function viewOf({ deps }: CommandDeps, { request, agent }: Own): Promise<PlanView> {
+async function viewOf({ deps }: CommandDeps, person: Person, { request, agent }: Own): Promise<PlanView> {
   const { id, version, state, plan, createdAt, expiresAt, endedAt } = request;
   const { missing, eligible } = await missingApprovalsOf(deps.people, request);
   const says = missing === "" ? request.says || `It ${stateOf(request)}.` : `Waiting for ${missing}.`;
   // An approved plan says itself what holds it.
   const halted = missing === "" ? null : await haltNow(deps, request.requester);
+  const more = [halted, await verdictFor(deps, request, person)].flatMap((one) => (one === null ? [] : [` ${one}`]));
   return {
     id,
     version,
@@ -107,7 +111,7 @@ async function viewOf({ deps }: CommandDeps, { request, agent }: Own): Promise<P
     ...(request.alreadyDone && { isAlreadyDone: true }),
     reach: reachOf(request),
     nextPlan: request.followUpId ?? null,
-    says: says + plainText(plannedStartText(request)) + (halted === null ? "" : ` ${halted}`),
+    says: says + plainText(plannedStartText(request)) + more.join(""),
     diff: diffAttachment(plan, id)[0]?.text ?? "",
     notes: [...(plan.highlights ?? []), ...plan.notes],
     risks: plan.risks.map(({ kind, level, says, isKnown }) => ({

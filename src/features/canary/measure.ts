@@ -8,13 +8,13 @@ import type { Served } from "../../core/ports/gauge.ts";
 import type { PlannedCanary } from "../../core/records/canary.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { readServed } from "../../dispatch/after-change/metrics.ts";
 import { decideAgain } from "../../dispatch/decide/decide-again.ts";
 import { denied } from "../../dispatch/decide/denied.ts";
 import { checkSamePerson, requesterOf } from "../../dispatch/decide/requester.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { goesThroughFreezes } from "../../dispatch/emergencies/break-glass.ts";
 import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
-import { checkMayReadMetrics } from "../runbooks/metric.ts";
 
 /** The requester as they are now, if the canary may go on. */
 export async function stillAllowed(deps: Deps, request: Request): Promise<Person | Refusal> {
@@ -52,7 +52,6 @@ export async function measureCanary(
   if (numberAt(live, 0, "status", "readyReplicas") === 0) return { broken: `${name} has no ready pod.` };
   const server = deps.systems.gauges().find((one) => one.key === key);
   if (server === undefined) return { broken: `${key} is no longer configured.` };
-  const served =
-    checkMayReadMetrics(deps, server, { person, query: "errors" }) ?? (await server.gauge.served(ref, range));
+  const served = await readServed(deps, server, { person, workload: ref, ...range });
   return isRefusal(served) ? served.message : (served ?? `${server.title} has no data on requests to ${name}.`);
 }

@@ -3,23 +3,19 @@ import { checkOneCluster, viewOf } from "../../core/config/cluster-scope.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import { refuse } from "../../core/refusal.ts";
+import { checkMayReadMetrics, gaugesOf } from "../../dispatch/after-change/metrics.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import { plainEvent } from "../../dispatch/audit-events.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { checkNoTemporaryChange, endEarly } from "../../dispatch/temporary/record.ts";
 import { checkRequesterOrApprover } from "../runbooks/control.ts";
-import { checkMayReadMetrics } from "../runbooks/metric.ts";
 import type { Canaries } from "./model/port.ts";
 
 export function canariesPort(deps: Deps, person: Person): Canaries {
   return {
     checkRouteFree: (route, request) => checkNoTemporaryChange(deps.store.temporaryChanges, route, request),
     serverFor(cluster, instance) {
-      const [server, other] = deps.systems
-        .gauges()
-        .filter(
-          ({ name, clusters }) => name === (instance ?? name) && (clusters.length === 0 || clusters.includes(cluster)),
-        );
+      const [server, other] = gaugesOf(deps, cluster).filter(({ name }) => name === (instance ?? name));
       if (server === undefined)
         return refuse(
           "no-such-system",

@@ -9,10 +9,12 @@ import {
   type Message,
   message,
   type Part,
+  type Step,
 } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import { type CanaryReading, type PlannedCanary, stepsText } from "../../core/records/canary.ts";
+import type { CanaryReading, PlannedCanary } from "../../core/records/canary.ts";
 import type { TemporaryChange } from "../../core/records/temporary-change.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import { stopButton } from "../../dispatch/render/canary-button.ts";
 import { formatShare } from "./verdict.ts";
 
@@ -36,9 +38,14 @@ function canaryMessage(temporary: TemporaryChange, canary: PlannedCanary): Messa
     { kind: "heading", icon, text: title },
     { kind: "text", text: [bold(`${state}.`), ` ${isRunning ? course?.says : formatCanaryEnd(temporary)}`] },
     ...bar(temporary, canary),
+    {
+      kind: "steps",
+      title: `Share of traffic, ${formatDuration(canary.everyMs)} each`,
+      steps: stepsOf(temporary, canary),
+    },
     ...sparkline(course?.readings ?? [], canary),
     ...(isRunning ? [{ kind: "buttons", buttons: [stopButton(id)] } as const] : []),
-    { kind: "small", text: [`${stepsText(canary)} · `, code(id)] },
+    { kind: "small", text: [code(id)] },
   ]);
 }
 
@@ -55,6 +62,19 @@ function stateOf(
   if (outcome !== null) return ["warn", "No longer checked"];
   if (trouble !== null) return ["stop", "NOT back yet"];
   return ending === null ? ["run", `Step ${step + 1} of ${steps.length}`] : ["undo", "Going back"];
+}
+
+/** The step at which a canary ended did not pass, whether its check or a person ended it. */
+function stepsOf({ course, ending, outcome }: TemporaryChange, { steps }: PlannedCanary): readonly Step[] {
+  const current = outcome?.kind === "kept" ? steps.length : (course?.step ?? 0);
+  const isRunning = ending === null && outcome === null;
+  return steps.map((percent, index) => {
+    const label = `${percent}%`;
+    if (index > current) return { label, status: isRunning ? "pending" : "skipped" };
+    const errors = course?.readings.findLast((reading) => reading.percent === percent)?.errors ?? null;
+    const status = index < current ? "done" : isRunning ? "running" : "failed";
+    return { label, status, ...(errors === null ? {} : { detail: [`${formatShare(errors)} errors`] }) };
+  });
 }
 
 /** None once somebody else has set the weights. */
@@ -83,7 +103,7 @@ function plotOf({ as }: TemporaryChange, canary: PlannedCanary, readings: readon
   const title = `Error rate of ${canary.workload.name}`;
   const margin = canary.everyMs / 10;
   return {
-    name: "canary.png",
+    name: `canary-${canary.workload.name}-error-rate.png`,
     title,
     text: "The plot can't be drawn. The canary's message has its figures.",
     picture: {

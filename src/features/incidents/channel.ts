@@ -4,14 +4,14 @@ import { person } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import { TryLater } from "../../core/ports/incident-channels.ts";
 import type { Incident } from "../../core/records/incident.ts";
-import { channelOf } from "../../core/records/incident.ts";
+import { channelOf, summaryKey } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { isFirst } from "../../dispatch/once.ts";
 import { moveWork } from "./make-private.ts";
 import { refusalNotice, topicOf } from "./model/message-parts.ts";
-import { changeIncident, summaryKey } from "./record/store-step.ts";
+import { changeIncident } from "./record/store-step.ts";
 import { postFinalReport } from "./reports/post.ts";
 import type { TaskHandler } from "./task-handler.ts";
 

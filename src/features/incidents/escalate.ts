@@ -2,15 +2,16 @@
 
 import { notice } from "../../core/messages/notice.ts";
 import { TryLater } from "../../core/ports/incident-channels.ts";
-import { postTo } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { escalationDue, schedulesFor } from "./model/due.ts";
 import { leadButton, lengthText } from "./model/message-parts.ts";
 import { withPeople } from "./model/step.ts";
-import { callMessage } from "./model/summary.ts";
 import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
+
+/** Each change of the incident edits these, and Slack rations edits. */
+const maxEarlierCalls = 10;
 
 interface Called {
   /** The steps that are taken with this one. */
@@ -32,7 +33,7 @@ export const escalate: TaskHandler = async ({ deps }, incident) => {
     userIds: called,
     says,
   } = await nextOnCall(deps, incident.isPrivate ? [] : schedulesFor(incident, config), incident.escalation.steps);
-  await changeIncident(deps, { id: incident.id, actor: null }, async (now, tx) => {
+  await changeIncident(deps, { id: incident.id, actor: null }, (now) => {
     if (now.escalation.steps !== incident.escalation.steps || escalationDue(now, config) === null) return null;
     if (now.escalation.at !== incident.escalation.at) throw new TryLater("the escalation began again", 0);
     if (now.isPrivate !== incident.isPrivate) throw new TryLater("it was made private", 0);
@@ -48,9 +49,8 @@ export const escalate: TaskHandler = async ({ deps }, incident) => {
       key: `${now.id}:call:${now.revision}:${to}`,
       text,
     }));
-    for (const { to, key } of calls) await tx.outbox.put({ ...postTo(to, key, callMessage(now, text)), living: true });
     return {
-      incident: { ...next, calls },
+      incident: { ...next, calls: [...(now.calls ?? []).slice(-maxEarlierCalls), ...calls] },
       happened: [{ kind: "escalation", text }],
       says: isLate ? [notice("warn", [text], buttons)] : [],
     };

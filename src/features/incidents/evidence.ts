@@ -1,11 +1,10 @@
-// Posts the first evidence in an incident's channel: the diagnosis, and the alert with its plot and links.
+// Posts the first evidence in an incident's channel: the diagnosis with its plot, and the alert with its links.
 
 import { alertTitle } from "../../core/alerts/fired-alert.ts";
 import { formatAlertObject } from "../../core/alerts/subject.ts";
 import { formatUnknownCluster } from "../../core/config/cluster-scope.ts";
 import { code, type Message } from "../../core/messages/message.ts";
 import { buttonRow, notice } from "../../core/messages/notice.ts";
-import type { Picture } from "../../core/messages/picture.ts";
 import type { Bookmark } from "../../core/ports/incident-channels.ts";
 import type { Systems } from "../../core/ports/systems.ts";
 import { noSystems } from "../../core/ports/systems.ts";
@@ -25,9 +24,10 @@ import { pagesAbout } from "../../kubernetes/live/related-pages.ts";
 import { signalsAbout } from "../../kubernetes/live/signals.ts";
 import { reportChannelProblem } from "./channel.ts";
 import type { RatedAlert } from "./model/alerts.ts";
-import { alertMessage, linksOf, plottedOf, queryToPlot, withWorst, worstOf } from "./model/alerts.ts";
+import { alertMessage, linksOf, withWorst, worstOf } from "./model/alerts.ts";
 import { diagnosedTargets, incidentObject, isOtherCause } from "./model/diagnosed-targets.ts";
 import { commandButton, refusalNotice } from "./model/message-parts.ts";
+import { inZone } from "./model/plot.ts";
 import type { IncidentStep } from "./model/step.ts";
 import { evidenceKey } from "./model/tasks.ts";
 import { readerOf, readForIncident } from "./read-for.ts";
@@ -47,12 +47,14 @@ export const postDiagnosis: TaskHandler = async (handling, incident) => {
   const targets = diagnosedTargets(incident);
   const tried = targets ?? [service === null ? "" : serviceText(service)];
   const read = await firstDiagnosis(handling, incident, tried);
-  await once(deps, incident, "diagnosis", (now) => {
+  const zone = deps.inForce().incidents.timeZone;
+  await once(deps, incident, "diagnosis", (stored) => {
+    const now = { ...stored, diagnosed: { key: evidenceKey(stored), hasPlot: false, releases: [] } };
     const question = `Which service is it? Name it, and commands here need no target: \`/ops incident service ${now.id} NAME\``;
     const which = targets === null ? [notice("info", sentence(question))] : [];
     if (read === null) return undiagnosed(now);
     if (!isRefusal(read) && isOtherCause(now, read.gist?.cause ?? null)) return notTheNode(now, tried[0] ?? "");
-    if (!isRefusal(read)) return diagnosed(now, read, { isOwn: targets !== null, more: which });
+    if (!isRefusal(read)) return diagnosed(now, read, { isOwn: targets !== null, more: which, zone });
     const said = refusalNotice("There is no diagnosis.", read);
     const again = buttonRow([commandButton("Diagnose", `diagnose ${tried[0]}`)]);
     return {
@@ -105,23 +107,33 @@ function withUnknownCluster(incident: Incident, { name, namespace, workload }: F
 function diagnosed(
   incident: Incident,
   answer: Message,
-  { isOwn, more }: { readonly isOwn: boolean; readonly more: readonly Message[] },
+  { isOwn, more, zone }: { readonly isOwn: boolean; readonly more: readonly Message[]; readonly zone: string },
 ): IncidentStep {
-  const { cause: found = null, since = null, symptoms = [], namespaces = [] } = answer.gist ?? {};
+  const { cause: found = null, since = null, symptoms = [], namespaces = [], releases = [] } = answer.gist ?? {};
   const own = incident.service?.namespace ?? null;
   const others = own === null ? [] : namespaces.filter((one) => one !== own);
   // What is wrong somewhere in a whole namespace or cluster need not be this incident.
   // An alert that fires is no cause of itself.
   const cause = isOwn && !/^Alert .+ fires/.test(found ?? "") ? found : null;
+  const said = inZone(answer, zone);
+  const pictures = said.attachments.flatMap(({ picture }) => picture ?? []);
+  const metric = pictures[0]?.metric;
   return {
     incident: {
       ...withStart(incident, cause === null ? null : since),
-      cause: cause === null ? null : oneLine(cause, 300),
+      diagnosed: {
+        key: evidenceKey(incident),
+        hasPlot: pictures.length > 0,
+        ...(metric === undefined ? {} : { metric }),
+        releases: releases.filter(({ atMs }) => atMs > incident.declaredAt - 2 * dayMs),
+      },
+      // A symptom says when it began, but its figure would stay in the summary as the cause.
+      cause: cause === null || symptoms.includes(cause) ? null : oneLine(cause, 300),
       ...(others.length > 0 && { otherNamespaces: [...new Set([...(incident.otherNamespaces ?? []), ...others])] }),
       impact: symptoms.length === 0 ? incident.impact : oneLine(symptoms.join("; "), 300),
     },
-    happened: [{ kind: "evidence", text: `Diagnosis: ${answer.summary}`, pictures: picturesOf(answer) }],
-    says: [answer, ...more],
+    happened: [{ kind: "evidence", text: `Diagnosis: ${answer.summary}`, pictures }],
+    says: [said, ...more],
   };
 }
 
@@ -143,18 +155,10 @@ export const postAlert: TaskHandler = async (handling, incident) => {
       : await worstAbout(deps, systems, { ...service, title: incident.title });
   const alert = found?.alert ?? (incident.alerts.all > 0 ? incident.alert : null);
   if (alert !== null) {
-    const query = queryToPlot(alert, service);
-    const read =
-      query === null || deps.systems.gauges().length === 0
-        ? null
-        : await readForIncident(handling, incident, `metrics ${plottedOf(query).query} --since 1h`);
-    const said = alertMessage(alert, read);
+    const said = alertMessage(alert);
     await once(deps, incident, "alert", (now) => {
       const step = found === null ? { incident: now } : withWorst(now, found, deps.clock.now());
-      const happened = [
-        { kind: "evidence", text: said.summary, pictures: picturesOf(said) } as const,
-        ...(step.happened ?? []),
-      ];
+      const happened = [{ kind: "evidence", text: said.summary } as const, ...(step.happened ?? [])];
       return { incident: withStart(step.incident, alert.since), happened, says: [said] };
     });
   }
@@ -194,10 +198,7 @@ function pagesOf(systems: Systems, { service, openedAt }: Incident): readonly Bo
   );
 }
 
-const picturesOf = ({ attachments }: Message): readonly Picture[] =>
-  attachments.flatMap(({ picture }) => picture ?? []);
-
-async function once(
+export async function once(
   deps: Deps,
   incident: Incident,
   what: string,

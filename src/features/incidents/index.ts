@@ -1,5 +1,6 @@
 // The feature for incidents: their channels, timelines, alerts, drills, reports and follow-ups.
 
+import type { SentAlert } from "../../core/records/alert.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { alertSenders } from "../../dispatch/decide/alert-firing.ts";
 import type { Feature } from "../../dispatch/feature.ts";
@@ -7,10 +8,12 @@ import { alertRoute } from "./alert-webhook.ts";
 import { handleChannelEvent } from "./channel-events.ts";
 import { checkAlerts, startAlertChecks } from "./check-alerts.ts";
 import { leaveClosedChannel } from "./closed-channel.ts";
+import { announceDelivery } from "./deliveries.ts";
 import { advanceDrill, endDrillFaultIfNeeded } from "./drills/lifecycle.ts";
 import { drillsPort } from "./drills/port.ts";
 import { followUpsPort } from "./follow-ups/port.ts";
 import { incidentJob } from "./jobs.ts";
+import { inZone } from "./model/plot.ts";
 import { incidentsPort } from "./port.ts";
 import { readableIncidents } from "./readable.ts";
 import { bindToIncident } from "./record/bound.ts";
@@ -43,7 +46,8 @@ export const incidentsFeature: Feature = {
     const token = () => webhookToken(inForce(), secrets);
     // A missing token stops the start, and not the first alert.
     token();
-    return { routes: [alertRoute({ token, senders: () => alertSenders(deps), take: (all) => takeAlerts(deps, all) })] };
+    const take = (all: readonly SentAlert[]) => takeAlerts(deps, all).then(() => announceDelivery(deps, all));
+    return { routes: [alertRoute({ token, senders: () => alertSenders(deps), take })] };
   },
   start: startAlertChecks,
   async onRecorded(deps, tx, request, records) {
@@ -63,8 +67,9 @@ export const incidentsFeature: Feature = {
   },
   async afterRead(deps, { commandContext, parsed }, given) {
     const answer = asFinding(given, commandContext);
-    if (!isRefusal(answer)) noteQuery(deps, commandContext, parsed, answer);
-    return answer;
+    if (isRefusal(answer) || commandContext.incident === undefined) return answer;
+    noteQuery(deps, commandContext, parsed, answer);
+    return inZone(answer, deps.inForce().incidents.timeZone);
   },
   onChatEvent: handleChannelEvent,
   async onUndelivered(deps, channelId) {

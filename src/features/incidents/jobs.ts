@@ -17,7 +17,9 @@ import { escalate } from "./escalate.ts";
 import { postAlert, postDiagnosis } from "./evidence.ts";
 import { remindOwner } from "./follow-ups/remind.ts";
 import { syncTicket } from "./follow-ups/ticket.ts";
+import { measureImpact } from "./measure-impact.ts";
 import type { IncidentTask } from "./model/tasks.ts";
+import { postAlertPlot } from "./plot.ts";
 import { withReadLimit } from "./read-limit.ts";
 import type { BoundTask } from "./record/bound.ts";
 import { fillCanvas } from "./reports/canvas.ts";
@@ -37,6 +39,8 @@ const handlers: Readonly<Record<IncidentTask | BoundTask | "owner" | "ticket", T
   ticket: syncTicket,
   diagnose: withReadLimit(postDiagnosis),
   alert: withReadLimit(postAlert),
+  plot: withReadLimit(postAlertPlot),
+  measure: withReadLimit(measureImpact),
   escalate,
   roles: vacateRoles,
   remind: remindOfUpdate,

@@ -8,15 +8,9 @@ import type { Incident } from "../../core/records/incident.ts";
 import { channelOf } from "../../core/records/incident.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { escapedText } from "../../core/verbs/command-text.ts";
-import type { CommandContext } from "../../core/verbs/context.ts";
-import { checkEverAllowed } from "../../dispatch/decide/ever-allowed.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { settleArguments } from "../../dispatch/handle.ts";
-import { readAs } from "../../dispatch/handle-read.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { invoke } from "../../dispatch/parse/invoke.ts";
-import { parse } from "../../dispatch/parse/parse.ts";
+import { readUnattended, type UnattendedRead } from "../../dispatch/read-unattended.ts";
 
 export async function readerOf(deps: Deps, { readAs: userId }: Incident): Promise<Person | Refusal> {
   if (!userId.startsWith(accountPrefix)) return deps.people.person(userId);
@@ -35,9 +29,13 @@ export async function readForIncident(
   handling: CommandDeps,
   incident: Incident,
   command: string,
+  how: Pick<UnattendedRead, "isRoutine"> = {},
 ): Promise<Message | Refusal> {
   try {
-    return await read(handling, incident, command);
+    const person = await readerOf(handling.deps, incident);
+    if (isRefusal(person)) return person;
+    const place = { channelId: channelOf(incident) ?? "", cluster: incident.service?.cluster ?? null };
+    return await readUnattended(handling, { person, ...place, ...how }, command);
   } catch (error) {
     if (error instanceof StoreUnavailable) throw error;
     handling.deps.log.error("evidence was not read", {
@@ -46,26 +44,4 @@ export async function readForIncident(
     });
     return refuse("internal", "The bot had an internal error.", `Ask its admin to search the log for ${incident.id}.`);
   }
-}
-
-async function read(handling: CommandDeps, incident: Incident, command: string): Promise<Message | Refusal> {
-  const { deps } = handling;
-  const person = await readerOf(deps, incident);
-  if (isRefusal(person)) return person;
-  const parsed = parse(escapedText(command), deps.verbs);
-  if (isRefusal(parsed)) return parsed;
-  const never = checkEverAllowed(deps, parsed.action, person);
-  if (never !== null) return never;
-  const ports = handling.portsFor(person, parsed.action);
-  const commandContext: CommandContext = {
-    person,
-    requestedAt: deps.clock.now(),
-    channelId: channelOf(incident) ?? "",
-    isShared: true,
-  };
-  const settled = settleArguments(parsed, commandContext);
-  const context = { objects: [], cluster: incident.service?.cluster ?? null, namespace: null };
-  const invoked = isRefusal(settled) ? settled : await invoke(ports.clusters, settled, context);
-  if (isRefusal(invoked)) return invoked;
-  return readAs(handling, { person, ports, invoked, commandContext });
 }

@@ -40,7 +40,7 @@ export function readableIncidents(
       async find(id, commandContext) {
         const incident = await incidents.find(id, commandContext);
         if (isRefusal(incident) || !isDenied(incident)) return incident;
-        return { ...incident, impact: null, cause: incident.cause === null ? null : leftOut };
+        return { ...incident, impact: null, measured: undefined, cause: incident.cause === null ? null : leftOut };
       },
       async timeline(incident, limit) {
         const entries = await incidents.timeline(incident, limit);

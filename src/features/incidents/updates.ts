@@ -46,7 +46,7 @@ export async function sendUpdate(deps: Deps, { id }: Incident, text: string, act
     if (channelId !== channelOf(incident))
       await tx.outbox.put(postTo(channelId, `${id}:update:${incident.revision}`, said));
     return {
-      incident: { ...incident, update: { at: deps.clock.now(), text }, remindedAt: null },
+      incident: { ...incident, update: { at: deps.clock.now(), text, sentTo: channelId }, remindedAt: null },
       happened: [{ kind: "update", text }],
       says: [said],
     };

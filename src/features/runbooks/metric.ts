@@ -1,16 +1,12 @@
 // Checks whether a runbook step's metric is within its bounds. Missing data counts as outside.
 
-import { decidePolicy } from "../../approvals/policy/policy.ts";
 import type { Person } from "../../core/person.ts";
-import { policyRequesterOf } from "../../core/policy/policy.ts";
-import type { GaugeServer } from "../../core/ports/systems.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { Pause } from "../../core/runbooks/runbook.ts";
-import { denied } from "../../dispatch/decide/denied.ts";
+import { checkMayReadMetrics } from "../../dispatch/after-change/metrics.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { noSuchSystem } from "../../dispatch/plan/prepare.ts";
-import { inSystem, whereOf } from "../../dispatch/plan/question.ts";
 
 type Metric = Extract<Pause, { kind: "metric" }>;
 
@@ -39,26 +35,6 @@ export async function readMetric(deps: Deps, metric: Metric, person: Person): Pr
   const outside = values.find((value) => !(value >= (min ?? -Infinity) && value <= (max ?? Infinity)));
   const says = `It is ${Number((outside ?? values[0] ?? 0).toPrecision(6))}, and must be ${formatBounds(metric)}.`;
   return { holds: outside === undefined, says };
-}
-
-/** Asks the policy as if the person typed `metrics`. */
-export function checkMayReadMetrics(
-  deps: Deps,
-  server: GaugeServer,
-  { person, query }: { readonly person: Person; readonly query: string },
-): Refusal | null {
-  const places = (server.clusters.length === 0 ? [""] : server.clusters).map((cluster) =>
-    inSystem(server.system, { cluster, environment: whereOf(deps).environmentOf(cluster) }),
-  );
-  const about = { args: { query }, places, risks: [], dryRun: false, now: deps.clock.now() };
-  const decision = decidePolicy(deps.policy(), {
-    verb: "metrics",
-    verbKind: "read",
-    who: policyRequesterOf(person),
-    ...about,
-  });
-  if (decision.kind === "deny") return denied(decision, { verb: "metrics" });
-  return null;
 }
 
 export function formatBounds({ min, max }: Metric): string {

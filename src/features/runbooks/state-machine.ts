@@ -6,6 +6,7 @@ import type { CurrentStep, Run, RunInterruption, StepResult } from "../../core/r
 import { formatDuration } from "../../core/time/duration.ts";
 
 const maxRecentResults = 6;
+const maxUpcoming = 5;
 
 type Procedure = Pick<RunbookChange, "steps" | "objectives">;
 
@@ -43,10 +44,18 @@ function withoutUndo(run: Run): Run {
 export function movedTo(procedure: Procedure, run: Run, from: number, now: number): Run {
   const position = procedure.steps.findIndex((step, at) => at >= from && isDue(step, run));
   const step = procedure.steps[position];
+  const upcoming = upcomingSteps(procedure, run, position);
   if (step === undefined)
-    return { ...run, state: run.trouble?.end ?? "done", endedAt: now, says: endOf(procedure, run, now) };
+    return { ...run, upcoming, state: run.trouble?.end ?? "done", endedAt: now, says: endOf(procedure, run, now) };
   const { name, role, says } = step;
-  return { ...run, state: "running", turn: { position, name, role, says, since: now, tries: 0 } };
+  return { ...run, state: "running", upcoming, turn: { position, name, role, says, since: now, tries: 0 } };
+}
+
+/** Once a run has left its own steps, the names stay as they were. */
+function upcomingSteps({ steps }: Procedure, { trouble, upcoming = [] }: Run, position: number): readonly string[] {
+  if (trouble !== null) return upcoming;
+  const later = position < 0 ? [] : steps.slice(position + 1).filter(({ role }) => role === "step");
+  return later.slice(0, maxUpcoming).map(({ name }) => name);
 }
 
 function isDue({ role, of = -1 }: Step, { trouble, standing }: Run): boolean {

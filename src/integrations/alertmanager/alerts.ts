@@ -33,8 +33,14 @@ export const alerts = system.read({
     );
     return { shown, elsewhere, others: others.filter((one) => !isElsewhere(view, one)), view };
   },
-  answer: ({ shown, elsewhere, others, view }, { which = "" }, { title }) =>
-    alertsMessage(shown, { which, on: { title: formatServer(title, view) }, scope: view.scope, elsewhere, others }),
+  answer: ({ shown, elsewhere, others, view }, { which = "" }, { name, title }) =>
+    alertsMessage(shown, {
+      which,
+      on: { name, title: formatServer(title, view) },
+      scope: view.scope,
+      elsewhere,
+      others,
+    }),
 });
 
 function hasText({ labels, annotations }: Alert, text: string): boolean {

@@ -1,6 +1,6 @@
 // Renders alerts as a short list, grouped by name. Silenced and inhibited alerts are only counted.
 
-import { alertTitle, firedAlert, reportsNoTrouble } from "../../core/alerts/fired-alert.ts";
+import { firedAlert, reportsNoTrouble } from "../../core/alerts/fired-alert.ts";
 import { alertSubject, formatAlertObject } from "../../core/alerts/subject.ts";
 import {
   type ClusterScope,
@@ -8,7 +8,6 @@ import {
   defaultLabel,
   formatUnknownCluster,
 } from "../../core/config/cluster-scope.ts";
-import type { Button } from "../../core/messages/message.ts";
 import {
   bold,
   code,
@@ -19,10 +18,9 @@ import {
   type Span,
   time,
 } from "../../core/messages/message.ts";
-import type { FiredAlert } from "../../core/records/alert.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { counted } from "../../core/text/plural.ts";
-import { escapedText } from "../../core/verbs/command-text.ts";
+import { alertButtons } from "./buttons.ts";
 import type { Alert } from "./port.ts";
 
 /** The limit per alert name, so that one noisy rule does not hide the others. */
@@ -34,7 +32,7 @@ const icons: readonly Icon[] = ["info", "medium", "high", "high"];
 export interface AlertsView {
   /** The typed filter; "" for all alerts. */
   readonly which: string;
-  readonly on: { readonly title: string };
+  readonly on: { readonly name: string; readonly title: string };
   readonly scope: ClusterScope;
   /** The alerts of clusters other than the requested one. */
   readonly elsewhere: readonly Alert[];
@@ -75,7 +73,7 @@ export function alertsMessage(found: readonly Alert[], { which, on, scope, elsew
     { kind: "text", text: [bold(count), ...isFor, ` on ${on.title}`] },
     {
       kind: "list",
-      rows: groups.map((group) => rowOf(group, scope)),
+      rows: groups.map((group) => rowOf(group, scope, on.name)),
       toSee: "To see fewer, type for example: alerts severity=critical",
     },
     ...folded,
@@ -99,7 +97,7 @@ function formatElsewhere(alerts: readonly Alert[], scope: ClusterScope): readonl
   );
 }
 
-function rowOf(group: readonly Alert[], scope: ClusterScope): readonly Piece[] {
+function rowOf(group: readonly Alert[], scope: ClusterScope, instance: string): readonly Piece[] {
   const [first] = group;
   if (first === undefined) return [];
   const { alertname = "An alert without a name", severity = "" } = first.labels;
@@ -118,25 +116,11 @@ function rowOf(group: readonly Alert[], scope: ClusterScope): readonly Piece[] {
     },
     ...lines.map((text): Piece => ({ kind: "small", text })),
     ...(more === 0 ? [] : [{ kind: "small", text: [`and ${more} more of this name`] } as const]),
-    // A declared incident would get the channel's cluster, which is a guess.
+    // The buttons would get the channel's cluster, which is a guess.
     fired.unknownCluster === undefined
-      ? { kind: "buttons", buttons: [declareButton(fired)] }
+      ? { kind: "buttons", buttons: alertButtons(group, scope, instance) }
       : { kind: "small", text: [formatUnknownCluster(fired.unknownCluster, "alertmanager")] },
   ];
-}
-
-/** The alert's words become a title, so none of them may be read as a flag. */
-function declareButton(fired: FiredAlert): Button {
-  const { cluster, namespace, workload } = fired;
-  const title = oneLine(alertTitle(fired), 140)
-    .replaceAll(/["“”„‟«»″`]/g, "'")
-    .replaceAll(/(^| )[\p{Pd}−]+(?=\p{L})/gu, "$1");
-  const on = `${cluster === null ? "" : `${cluster}:`}${namespace === null ? "" : `${namespace}/`}${workload ?? ""}`;
-  return {
-    action: "run-command",
-    label: "Declare an incident",
-    value: escapedText(`incident "${title}"${on === "" ? "" : ` --on ${on}`}`),
-  };
 }
 
 /** `checkout in shop on production`; where the labels name no object, all of them. */

@@ -65,13 +65,18 @@ function objectOf({ object, namespace, workload }: FiredAlert, place: SignalPlac
 }
 
 /**
- * Returns matchers for this alert, object and cluster; none if a label could be parsed as further command arguments,
+ * Returns the labels that name this alert, object and cluster; null if a label could be parsed as further command arguments,
  * or holds a password. The exporter's labels are left out: they change when it restarts.
  */
-function matchersOf(labels: Alert["labels"], clusterLabel: string): Pick<Signal, "matchers"> {
+export function namingLabels(labels: Alert["labels"], clusterLabel: string): Alert["labels"] | null {
   const names = ["alertname", ...(labels[clusterLabel] ? [clusterLabel] : []), ...alertSubject(labels).namedBy];
   const isPlain = (name: string, value = "") =>
     /^\w+$/.test(name) && /^[\w.:/@-]{1,200}$/.test(value) && !/\/\/.*@/.test(value);
-  if (!names.every((name) => isPlain(name, labels[name]))) return {};
-  return { matchers: names.map((name) => `${name}=${labels[name]}`).join(" ") };
+  if (!names.every((name) => isPlain(name, labels[name]))) return null;
+  return Object.fromEntries(names.map((name) => [name, labels[name] ?? ""]));
+}
+
+export function matchersOf(labels: Alert["labels"], clusterLabel: string): Pick<Signal, "matchers"> {
+  const pairs = Object.entries(namingLabels(labels, clusterLabel) ?? {});
+  return pairs.length === 0 ? {} : { matchers: pairs.map((pair) => pair.join("=")).join(" ") };
 }

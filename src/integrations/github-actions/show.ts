@@ -1,5 +1,7 @@
 // `workflow show`: shows a run's jobs, and the end of the log of each failed step.
+
 import { bold, code, message, type Piece } from "../../core/messages/message.ts";
+import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { visibleLines } from "../../core/text/visible.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
@@ -49,7 +51,7 @@ export const show = system.read({
       ...failures.flatMap(({ job, log }) => failureParts(job, log)),
       rows.length === 0
         ? { kind: "text", text: ["It has no jobs."] }
-        : { kind: "table", columns: ["Job", "State"], rows },
+        : phoneTable({ caption: "Jobs", columns: ["Job", "State"], rows }, { verdict: ["State"] }),
       ...(run.isOver && failures.length > 0 ? [again] : []),
     ]);
   },

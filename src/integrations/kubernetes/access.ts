@@ -95,3 +95,14 @@ function attributesOf(access: Access): Readonly<Record<string, Json>> {
     ...(access.name === undefined ? {} : { name: access.name }),
   };
 }
+
+/** Whether the bot may list and watch the resource in all namespaces. */
+export async function mayWatch(
+  api: Api,
+  { group, resource }: Pick<Access, "group" | "resource">,
+): Promise<boolean | Refusal> {
+  const rights = await Promise.all(
+    ["list", "watch"].map((verb) => canI(api, null, { verb, group, resource, namespace: null })),
+  );
+  return rights.find(isRefusal) ?? rights.every((right) => !isRefusal(right) && right.allowed);
+}

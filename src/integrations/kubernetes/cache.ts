@@ -6,7 +6,7 @@ import type { Overview, OverviewScope, PodCounts, WorkloadRow } from "../../core
 import { workloadState } from "../../kubernetes/health.ts";
 import { isNodeReady, trimNode } from "../../kubernetes/nodes.ts";
 import { NamespaceRows } from "./namespace-rows.ts";
-import { PodCounter, type PodProblem, podRow, StringPool, troubledNow, worstFirst } from "./pod-rows.ts";
+import { nextGraceEnd, PodCounter, type PodProblem, podRow, StringPool, troubledNow, worstFirst } from "./pod-rows.ts";
 import type { Sink } from "./reflector.ts";
 import type { CacheVisibility } from "./visibility.ts";
 import { addPodCounts, visibleRowsOf, visibleWorkloadOverview } from "./visible-rows.ts";
@@ -191,6 +191,7 @@ export class WorkloadCache {
       workloads,
       pods,
       troubled: troubledNow(troubles, this.#now()),
+      ...nextGraceEnd(troubles, this.#now()),
     };
   }
 
@@ -200,12 +201,17 @@ export class WorkloadCache {
     const kept = rows?.workloads.get(key);
     const counter = new PodCounter();
     const troubles: PodProblem[] = [];
+    const eachPod: PodProblem["pod"][] = [];
     for (const pod of rows?.pods.values() ?? []) {
       if (pod.workload !== key) continue;
+      eachPod.push(pod);
       counter.add(pod, 1);
       if (pod.reason !== "") troubles.push({ namespace: object.namespace ?? "", pod });
     }
-    return this.#answer(kept === undefined ? [] : [kept.row], counter.counts(), troubles.sort(worstFirst));
+    return {
+      ...this.#answer(kept === undefined ? [] : [kept.row], counter.counts(), troubles.sort(worstFirst)),
+      eachPod,
+    };
   }
 
   #wholeCluster(): Whole {

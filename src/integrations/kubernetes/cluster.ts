@@ -28,6 +28,7 @@ import { clusterIdentityOf, type Who } from "./impersonate.ts";
 import { list, table } from "./lists.ts";
 import { logs } from "./logs.ts";
 import { Namespaces, readableNamespaces } from "./namespaces.ts";
+import { ObjectEvents } from "./object-events.ts";
 import { RecentChanges } from "./recent/recent.ts";
 import { visibleChanges as changesSeenBy } from "./recent/visibility.ts";
 import { Reviews } from "./reviews.ts";
@@ -61,6 +62,7 @@ export interface OpenCluster {
   readonly recent: RecentChanges;
   readonly expiries: Expiries;
   readonly discovery: Discovery;
+  readonly events: ObjectEvents;
 }
 
 /** What all callers share. */
@@ -75,6 +77,7 @@ interface Shared {
   readonly identity: Identity;
   readonly reviews: Reviews;
   readonly reads: SharedReads;
+  readonly events: ObjectEvents;
 }
 
 export function openCluster(parts: ClusterParts): OpenCluster {
@@ -88,8 +91,9 @@ export function openCluster(parts: ClusterParts): OpenCluster {
   const reviews = new Reviews((subject, access) => canI(api, subject, access), clock);
   const reads = new SharedReads(clock);
   const apps = new AppCache(parts);
-  const shared = { parts, apps, cache, recent, expiries, discovery, namespaces, identity, reviews, reads };
-  return { as: (caller) => clusterFor(shared, caller), apps, cache, recent, expiries, discovery };
+  const events = new ObjectEvents(parts, discovery);
+  const shared = { parts, apps, cache, recent, expiries, discovery, namespaces, identity, reviews, reads, events };
+  return { as: (caller) => clusterFor(shared, caller), apps, cache, recent, expiries, discovery, events };
 }
 
 /** Reads for display never use the approved role: that role is only for the approved call. */
@@ -154,6 +158,10 @@ function clusterFor(shared: Shared, caller: Caller): Cluster {
       const rows = isRefusal(may) || !may.allowed ? null : shared.apps.rows(kind);
       return rows?.filter((row) => namespace === null || row.namespace === namespace) ?? null;
     },
+    subscribe: async (resource, listener, options) =>
+      caller.kind === "bot"
+        ? shared.events.subscribe(resource, listener, options)
+        : listener({ type: "unavailable", reason: "forbidden" }),
     usage: (what, namespace) => usage(reader, what, namespace),
     canI: (subject, access) => canI(api, whoOf(subject), access),
     mayDo: (subject, access) => canI(api, { uid: null, extra: {}, ...subject }, access),
@@ -205,7 +213,7 @@ function sharedReads(shared: Shared, reader: Api, readsOf: (api: Api) => Cluster
 const isWhole = ({ labelSelector, fieldSelector, from }: ListQuery): boolean =>
   labelSelector === undefined && fieldSelector === undefined && from === undefined;
 
-type FromCaches = Pick<Cluster, "find" | "namespaces" | "overview" | "lookOver" | "changes">;
+type FromCaches = Pick<Cluster, "find" | "namespaces" | "overview" | "lookOver" | "changes" | "mayRead">;
 
 /** The bot sees the whole cache. A person sees what an access review of the last 30 s lets them list. */
 function fromCaches(shared: Shared, reader: Api): FromCaches {
@@ -214,13 +222,15 @@ function fromCaches(shared: Shared, reader: Api): FromCaches {
   const { who } = reader;
   if (isRefusal(who)) {
     const refused = async () => who;
-    return { find: refused, namespaces: refused, overview: () => null, lookOver: refused, changes: refused };
+    const mayRead = async () => false;
+    return { find: refused, namespaces: refused, overview: () => null, lookOver: refused, changes: refused, mayRead };
   }
   const reviews = who === null ? null : shared.reviews.of(who);
   const found = { api: reader, cache, discovery, name, reviews, namespaces: () => namespaces.names() };
   const holding = (): readonly string[] => cache.namespaces();
   return {
     find: (words, resources) => find(found, words, resources),
+    mayRead: async (access) => reviews === null || (await reviews.allowed(access)),
     namespaces: async () => {
       const names = await namespaces.names();
       return reviews === null || isRefusal(names) ? names : await readableNamespaces(names, reviews);

@@ -2,7 +2,7 @@
 
 import type { ClusterConfig } from "../../core/config/config.ts";
 import type { RandomBytes } from "../../core/ids.ts";
-import { collectionPath, type Kind } from "../../core/kube/kube.ts";
+import { collectionPath, type Kind, resourceName } from "../../core/kube/kube.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Caller, Cluster, Clusters } from "../../core/ports/clusters.ts";
 import type { Log } from "../../core/ports/log.ts";
@@ -15,7 +15,7 @@ import { type ClusterParts, type OpenCluster, openCluster } from "./cluster.ts";
 import { type Connection, connect } from "./connect.ts";
 import { pingServer } from "./ping.ts";
 import { persistChanges, type RecentChangesStore, watchRollouts, watchSettings } from "./recent/persist.ts";
-import { reflect, type Sink } from "./reflector.ts";
+import { both, reflect, type Sink } from "./reflector.ts";
 import { ClusterHttp } from "./request.ts";
 import { watchExpiries } from "./watch-expiries.ts";
 
@@ -122,18 +122,24 @@ async function open(config: ClusterConfig, options: ClustersOptions): Promise<Op
 
 /** Learns the kinds, then reflects each collection until closed. */
 async function fill(opened: Opened, signal: AbortSignal, warm: PromiseWithResolvers<void>): Promise<void> {
-  const { cache, recent, parts, keptChanges } = opened;
+  const { cache, recent, events, parts, keptChanges } = opened;
   recent.restore((await keptChanges?.read(parts.info.name)) ?? "");
   const kinds = await workloadKinds(opened, signal);
-  const sinks: readonly (readonly [string, Sink])[] = [
+  const sinks: readonly (readonly [string, string, Sink])[] = [
     ...kinds.map(
-      (kind) => [collectionPath(kind, null), both(cache.workloadSink(kind), recent.workloadSink(kind))] as const,
+      (kind) =>
+        [
+          resourceName({ kind }),
+          collectionPath(kind, null),
+          both(cache.workloadSink(kind), recent.workloadSink(kind)),
+        ] as const,
     ),
-    ["/api/v1/pods", cache.podSink()],
-    ["/api/v1/nodes", both(cache.nodeSink(), recent.nodeSink())],
+    ["pods", "/api/v1/pods", cache.podSink()],
+    ["nodes", "/api/v1/nodes", both(cache.nodeSink(), recent.nodeSink())],
   ];
   const { api, clock, log } = parts;
-  const reflections = sinks.map(async ([path, sink]) => {
+  const reflections = sinks.map(async ([resource, path, cached]) => {
+    const sink = both(cached, events.sinkOf(resource));
     const telling: Sink = {
       ...sink,
       listed: () => {
@@ -155,10 +161,10 @@ async function fill(opened: Opened, signal: AbortSignal, warm: PromiseWithResolv
 
 /** Starts once the caches are warm, so that these watches do not delay the start. */
 async function watchChanges(
-  { parts, recent, cache, discovery, keptChanges }: Opened,
+  { parts, recent, cache, discovery, events, keptChanges }: Opened,
   signal: AbortSignal,
 ): Promise<void> {
-  const changes = { ...parts, recent, cache };
+  const changes = { ...parts, recent, cache, events };
   const watching = () => ({ backOff: new BackOff(parts.api.timing, parts.random), signal: AbortSignal.any([signal]) });
   const settings = (["ConfigMap", "Secret"] as const).map((kind) => watchSettings(changes, kind, watching()));
   await Promise.all([
@@ -166,19 +172,6 @@ async function watchChanges(
     watchRollouts(changes, discovery, watching()),
     keptChanges === null ? null : persistChanges(changes, keptChanges, signal),
   ]);
-}
-
-/** Feeds one collection to two sinks. */
-function both(first: Sink, second: Sink): Sink {
-  const each = (tell: (sink: Sink) => void) => () => [first, second].forEach(tell);
-  return {
-    listing: each((sink) => sink.listing()),
-    listed: each((sink) => sink.listed()),
-    forbidden: each((sink) => sink.forbidden?.()),
-    put: (object) => [first, second].forEach((sink) => void sink.put(object)),
-    remove: (object) => [first, second].forEach((sink) => void sink.remove(object)),
-    heard: (live) => [first, second].forEach((sink) => void sink.heard(live)),
-  };
 }
 
 async function workloadKinds(opened: Opened, signal: AbortSignal): Promise<readonly Kind[]> {

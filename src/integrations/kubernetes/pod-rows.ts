@@ -1,8 +1,9 @@
 // Reduces pods to small rows for the cache, so that ten thousand of them take a few megabytes.
-import { at, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
-import type { PodCounts, UnhealthyPod } from "../../core/ports/clusters.ts";
-import { rolloutHash } from "../../kubernetes/argo-rollout.ts";
+import { type JsonObject, textAt } from "../../core/json/json.ts";
+import type { Overview, PodCounts, UnhealthyPod } from "../../core/ports/clusters.ts";
+import { restartedSeconds } from "../../kubernetes/pod-figures.ts";
 import { podState } from "../../kubernetes/pod-state.ts";
+import { workloadOf } from "../../kubernetes/pod-workload.ts";
 
 export interface PodRow {
   readonly name: string;
@@ -11,6 +12,7 @@ export interface PodRow {
   readonly phase: "Pending" | "Running" | "Succeeded" | "Failed" | "Unknown";
   readonly ready: boolean;
   readonly restarts: number;
+  readonly restartedSeconds: number;
   /** "" when nothing is wrong. */
   readonly reason: string;
   /** Seconds since the epoch: whole numbers of that size need no memory of their own. */
@@ -43,24 +45,13 @@ export function podRow(pod: JsonObject, words: StringPool, mark: number): PodRow
     phase,
     ready,
     restarts,
+    restartedSeconds: restarts === 0 ? 0 : restartedSeconds(pod),
     reason: trouble === null ? "" : words.one(trouble.reason),
     sinceSeconds: trouble === null ? 0 : Math.trunc(trouble.since / 1_000),
     rank: trouble?.rank ?? 0,
     graceSeconds: trouble === null ? 0 : trouble.graceMs / 1_000,
     mark,
   };
-}
-
-/** A ReplicaSet of a Deployment or Rollout is named after it and the template's hash, which the pod has as a label. */
-function workloadOf(pod: JsonObject): string {
-  const owner = listAt(pod, "metadata", "ownerReferences").find((one) => at(one, "controller") === true);
-  if (owner === undefined) return "";
-  const kind = textAt(owner, "kind");
-  const name = textAt(owner, "name");
-  const ofRollout = textAt(pod, "metadata", "labels", rolloutHash);
-  const hash = ofRollout || textAt(pod, "metadata", "labels", "pod-template-hash");
-  if (kind !== "ReplicaSet" || hash === "" || !name.endsWith(`-${hash}`)) return `${kind}/${name}`;
-  return `${ofRollout === "" ? "Deployment" : "Rollout"}/${name.slice(0, -hash.length - 1)}`;
 }
 
 /** Counts of pods that have not finished their work; kept up to date one pod at a time. */
@@ -104,7 +95,25 @@ export function troubledNow(sorted: readonly PodProblem[], now: number): readonl
     const sinceMs = now - pod.sinceSeconds * 1_000;
     if (sinceMs < pod.graceSeconds * 1_000) continue;
     const { name, workload, reason, restarts } = pod;
-    pods.push({ namespace, name, workload, reason, restarts, sinceMs });
+    pods.push({
+      namespace,
+      name,
+      workload,
+      reason,
+      restarts,
+      sinceMs,
+      ...(pod.phase === "Failed" && { hasEnded: true }),
+    });
   }
   return pods;
+}
+
+/** Returns when the next grace period ends, if a pod is in one. No watch event announces that moment. */
+export function nextGraceEnd(problems: readonly PodProblem[], now: number): Pick<Overview, "graceEndsAt"> {
+  let next = Number.POSITIVE_INFINITY;
+  for (const { pod } of problems) {
+    const endsAt = (pod.sinceSeconds + pod.graceSeconds) * 1_000;
+    if (endsAt > now && endsAt < next) next = endsAt;
+  }
+  return Number.isFinite(next) ? { graceEndsAt: next } : {};
 }

@@ -141,3 +141,19 @@ async function watch(parts: ReflectorParts, from: string, signal: AbortSignal): 
 function broken(status: number, says: string, waitMs: number | null): Step {
   return { kind: "wait", version: null, end: { kind: "broken", status, says, waitMs } };
 }
+
+/** Feeds one collection to two sinks, in this order. */
+export function both(first: Sink, second: Sink): Sink {
+  const each = (tell: (sink: Sink) => void) => () => [first, second].forEach(tell);
+  return {
+    listing: each((sink) => sink.listing()),
+    listed: each((sink) => sink.listed()),
+    forbidden: each((sink) => sink.forbidden?.()),
+    put(object) {
+      first.put(object);
+      second.put(object);
+    },
+    remove: (object) => [first, second].forEach((sink) => void sink.remove(object)),
+    heard: (live) => [first, second].forEach((sink) => void sink.heard(live)),
+  };
+}

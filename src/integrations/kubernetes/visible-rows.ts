@@ -32,6 +32,7 @@ export function visibleWorkloadOverview(whole: Overview, object: ObjectRef, sigh
     nodes: null,
     workloads: whole.workloads.filter((row) => sight.may(resourceOf(row), namespace)),
     pods: seesPods ? whole.pods : new PodCounter().counts(),
+    eachPod: seesPods ? (whole.eachPod ?? []) : [],
     troubled: seesPods ? whole.troubled : [],
   };
 }

@@ -1,14 +1,12 @@
 // Watches Certificates or TLS Secrets, once the cluster has the kind and the bot has the right.
-import { collectionPath, type Kind } from "../../core/kube/kube.ts";
+import { collectionPath } from "../../core/kube/kube.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { tlsSecrets } from "../../kubernetes/cert-manager.ts";
-import { canI } from "./access.ts";
-import type { Api } from "./api.ts";
+import { mayWatch } from "./access.ts";
 import { BackOff } from "./back-off.ts";
 import type { ClusterParts, OpenCluster } from "./cluster.ts";
 import { reflect } from "./reflector.ts";
-import { listAccess } from "./visibility.ts";
 
 const askAgainMs = 10 * minuteMs;
 
@@ -22,17 +20,10 @@ export async function watchExpiries(
   while (!signal.aborted) {
     const kinds = await discovery.kinds();
     const kind = isRefusal(kinds) ? undefined : kinds.find((one) => `${one.resource}.${one.group}` === resource);
-    if (kind !== undefined && (await mayWatch(api, kind))) {
+    if (kind !== undefined && (await mayWatch(api, kind)) === true) {
       const what = { path: collectionPath(kind, null), sink: expiries.sink(kind), mayBeForbidden: true };
       const only = kind.kind === "Secret" ? { fieldSelector: tlsSecrets } : { mayBeGone: true };
       await reflect({ api, clock, log, backOff: new BackOff(api.timing, random), ...what, ...only }, signal);
     } else await clock.wait(askAgainMs, signal);
   }
-}
-
-async function mayWatch(api: Api, { resource, group }: Kind): Promise<boolean> {
-  const rights = await Promise.all(
-    ["list", "watch"].map((verb) => canI(api, null, { ...listAccess(resource, null, group), verb })),
-  );
-  return rights.every((right) => !isRefusal(right) && right.allowed);
 }

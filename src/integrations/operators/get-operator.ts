@@ -1,6 +1,8 @@
 // `operator get`: lists the registered operators and whether they answer, or shows one with its types and fields.
+
 import { textAt } from "../../core/json/json.ts";
-import { type Message, message, type Part } from "../../core/messages/message.ts";
+import { code, type Message, message, type Part } from "../../core/messages/message.ts";
+import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { counted } from "../../core/text/plural.ts";
@@ -35,8 +37,8 @@ export const getOperator = system.read({
   },
   answer({ registry, operators, one, types, listed }): Message {
     if (operators.length === 0) {
-      const text = "No operator is registered. To register one: `/ops operator apply`";
-      return message("No operator is registered.", [{ kind: "text", icon: "info", text: [text] }]);
+      const text = ["No operator is registered. To register one: ", code("/ops operator apply")];
+      return message("No operator is registered.", [{ kind: "text", icon: "info", text }]);
     }
     const rows = operators.map((operator) => [
       operator.name,
@@ -46,7 +48,10 @@ export const getOperator = system.read({
       `${dependentsOf(registry, operator.name).length}`,
       oneLine(operator.owner, 40),
     ]);
-    const table: Part = { kind: "table", columns: ["NAME", "VERSION", "TYPES", "STATUS", "RESOURCES", "OWNER"], rows };
+    const table = phoneTable(
+      { caption: "Operators", columns: ["NAME", "VERSION", "TYPES", "STATUS", "RESOURCES", "OWNER"], rows },
+      { verdict: ["STATUS"], isProblem: ([, , , status]) => status !== "active" },
+    );
     if (one === null) return message(counted(rows.length, "operator"), [table]);
     const about = [oneLine(one.description, 500), `Workspaces: ${one.workspaces.join(", ") || "all"}.`];
     return message(`Operator ${one.name}`, [
@@ -67,16 +72,16 @@ function silenceOf(listed: readonly Listed[], operator: Registered): readonly st
 }
 
 function typeParts({ operator, type, fields }: Server & { readonly fields: readonly Field[] }): readonly Part[] {
-  const rows = fields.map(({ key, isRequired, schema }) => [
-    key,
-    isRequired ? "yes" : "no",
-    oneLine(textAt(schema, "description"), 80),
-  ]);
+  // A message holds one table, and the operator's own row has taken it.
+  const lines = fields.map(({ key, isRequired, schema }) => ({
+    label: `${key}${isRequired ? " (required)" : ""}`,
+    value: [oneLine(textAt(schema, "description"), 80) || "–"],
+  }));
   const create = `resource create ${operator.name} --type ${type.name} -w ${operator.workspaces[0] ?? defaultWorkspace}`;
   return [
     { kind: "heading", text: `Type ${type.name}` },
-    ...(rows.length === 0 ? [] : [{ kind: "table", columns: ["FIELD", "REQUIRED", "DESCRIPTION"], rows } as const]),
+    ...(lines.length === 0 ? [] : [{ kind: "fields", fields: lines } as const]),
     { kind: "small", text: [`Commands: ${type.command} in the stream ${type.stream}. Queries: ${type.query}.`] },
-    { kind: "text", text: [`To create one: \`/ops ${create}\``] },
+    { kind: "text", text: ["To create one: ", code(`/ops ${create}`)] },
   ];
 }

@@ -1,5 +1,7 @@
 // `resource get`: lists a workspace's resources in the columns of dataos-ctl, or shows one with its spec and run.
+
 import { type Button, type Message, message, type Part } from "../../core/messages/message.ts";
+import { phoneTable, type TableLayout } from "../../core/messages/phone-table.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { maskFields } from "../../core/secrets/secret-fields.ts";
 import { redactedMask } from "../../core/secrets/secrets.ts";
@@ -13,6 +15,10 @@ import { type Found, findResource, type Listed, listOf, notThere } from "./resou
 import { system } from "./system.ts";
 
 const columns = ["NAME", "VERSION", "TYPE", "WORKSPACE", "STATUS", "RUNTIME", "OWNER"];
+const layout: TableLayout = {
+  verdict: ["RUNTIME", "STATUS"],
+  isProblem: ([, , , , status, runtime]) => status !== "active" || runtime === "failed",
+};
 
 interface All {
   readonly registry: Registry;
@@ -65,11 +71,13 @@ function table({ registry, listed }: All, workspace: string): Message {
   const reasons = [...new Set(silent.values())];
   const warnings = [
     ...reasons.slice(0, 5),
-    ...(reasons.length > 5 ? [`${reasons.length - 5} more operators did not answer.`] : []),
+    ...(reasons.length > 5 ? [`${counted(reasons.length - 5, "more operator")} did not answer.`] : []),
   ];
   return message(summary, [
     ...warnings.map((says): Part => ({ kind: "text", icon: "warn", text: [says] })),
-    rows.length === 0 ? { kind: "text", icon: "info", text: [`${summary}.`] } : { kind: "table", columns, rows },
+    rows.length === 0
+      ? { kind: "text", icon: "info", text: [`${summary}.`] }
+      : phoneTable({ caption: summary, columns, rows }, layout),
   ]);
 }
 

@@ -14,6 +14,14 @@ export const system = defineNatsSystem<Connected>({
     const registry = await readRegistry(on);
     return isRefusal(registry) ? registry : null;
   },
+  async resources(on) {
+    const registry = await readRegistry(on);
+    if (isRefusal(registry)) return registry;
+    return Object.keys(registry.claims).map((id) => {
+      const [workspace = "", name = ""] = id.split("/");
+      return { workspace, name };
+    });
+  },
   effects: (on) => ({
     open(change, key) {
       if (change.effect === "operator-apply" || change.effect === "operator-delete") return operatorEffect(on, change);

@@ -37,6 +37,8 @@ function optionOf(picture: Picture) {
   const rowsAbove = Math.max(0, ...placeLabels(picture).map(({ row }) => row ?? 0));
   const [top, bottom] = [76 + rowsAbove * rowHeight, 18 + Math.ceil(legend.length / 2) * rowHeight];
   const customValues = months === undefined ? ticksOf(picture) : monthTicks(months);
+  const last = shown.length === 1 && hasLateMoment(picture) ? shown.flatMap(valuesOf).at(-1) : undefined;
+  const lastText = last === undefined ? null : valueText(last, unit);
   const place = `${months === undefined ? daysText(picture) : "By month"}, ${zone}${more > 0 ? `, ${more} more lines are lower` : ""}`;
   return {
     animation: false,
@@ -53,7 +55,7 @@ function optionOf(picture: Picture) {
       subtextStyle: { fontFamily, fontSize: 13, color: ink.soft },
     },
     legend,
-    grid: { left: 14, right: 28, top, bottom, containLabel: true },
+    grid: { left: 14, right: lastText === null ? 28 : 24 + 11 * lastText.length, top, bottom, containLabel: true },
     xAxis: {
       type: "time",
       min: fromMs,
@@ -87,7 +89,7 @@ function optionOf(picture: Picture) {
       symbol: months === undefined ? "none" : "circle",
       showAllSymbol: true,
       connectNulls: false,
-      data: dataOf(line),
+      data: lastText === null ? dataOf(line) : withLastValue(line, lastText),
       lineStyle: { width: 2.5 },
       ...(months === undefined ? {} : { symbolSize: 10 }),
       ...(index === 0 ? { markLine: marks(picture) } : {}),
@@ -116,12 +118,26 @@ function dataOf({ points }: Line) {
   return points.map((value, index) => (isGap(index - 1) && isGap(index + 1) ? { value, symbol: "circle" } : value));
 }
 
+/** What happened since such a moment takes too little of the width to be seen. */
+const hasLateMoment = ({ moments, fromMs, untilMs }: Picture): boolean =>
+  moments.some(({ atMs }) => untilMs - atMs < (untilMs - fromMs) / 20);
+
+/** Ends the line with a dot and its value. */
+function withLastValue(line: Line, text: string) {
+  const at = line.points.findLastIndex(([, value]) => value !== null);
+  const label = { ...font, show: true, position: "right", color: colours[0], fontSize: 18, formatter: () => text };
+  const last = { value: line.points[at], symbol: "circle", symbolSize: 12, label };
+  return dataOf(line).map((point, index) => (index === at ? last : point));
+}
+
 /** Labels are functions: in a text, echarts would fill in `{c}` and the like. */
 function marks(picture: Picture) {
   const { bounds, unit } = picture;
   const label = { fontFamily, fontSize: 13, distance: 4 };
   return {
     silent: true,
+    // Under the lines, which often rise or fall exactly at a mark.
+    z: 1,
     // By default echarts rounds to two decimals: a threshold of 0.1 % would lie at 0.
     precision: -1,
     symbol: "none",

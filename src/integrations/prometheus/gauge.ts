@@ -2,8 +2,10 @@
 import { checkOneCluster } from "../../core/config/cluster-scope.ts";
 import type { Gauge } from "../../core/ports/gauge.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import { portForQuery } from "./in-view.ts";
-import { placeOf } from "./place.ts";
+import { placeOf, placeText } from "./place.ts";
+import { pictureOf } from "./plot.ts";
 import type { Prometheus, PromqlResult } from "./port.ts";
 import { requestQueries, requestSelectors } from "./requests.ts";
 
@@ -47,6 +49,17 @@ export function gauge(port: Prometheus): Gauge {
       if (Number.isNaN(sureValue(lately))) return null;
       const served = { count: sureValue(all) * seconds, errors: sureValue(failed) };
       return Object.values(served).every(Number.isFinite) ? served : null;
+    },
+    async errorPlot(object, { zone, ...times }) {
+      const place = placeOf({ kind: "object", object });
+      if (place === null || checkOneCluster(port.title, port.view) !== null) return null;
+      const known = await port.names(requestSelectors(place), times);
+      const query = isRefusal(known) ? undefined : requestQueries(place, known, `${recentSeconds}s`).errors;
+      const range = { ...times, stepMs: 15_000 * Math.ceil((times.untilMs - times.fromMs) / hourMs) };
+      const found = query === undefined ? null : await port.over(query, range);
+      if (found === null || isRefusal(found) || found.series.length === 0) return null;
+      const title = `${placeText(place)}: failed requests`;
+      return pictureOf({ ...range, zone, title, unit: "share", series: found.series, limits: [] });
     },
   };
 }

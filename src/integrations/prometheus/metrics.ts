@@ -82,16 +82,18 @@ export const metrics = system.read({
     if (found.series.length === 0 && isNamed(prometheus, query)) return needsPlace(query);
     return { ...found, range: shown, named: null, limits: [], thresholds: [], place, view: port.view };
   },
-  answer: (seen, { query, target }, on) => {
+  answer: (seen, { query, target }, on, { isForProgram = false }) => {
     const { view, named } = seen;
     const cluster = target === undefined ? null : clusterIn(target);
     const isPlain =
       view.matcher === null && (cluster === null ? view.clusters.length < 2 : !hasOtherCluster(view, cluster));
     const clusters = isPlain ? "" : ` (${formatClusters(view)})`;
-    return withClusterNote(seriesMessage({ ...seen, query: named?.query ?? query, clusters, on }), {
+    const said = withClusterNote(seriesMessage({ ...seen, query: named?.query ?? query, clusters, on, isForProgram }), {
       title: on.title,
       view,
     });
+    // A lone word that is no metric may be a workload. Metrics have underscores.
+    return seen.series.length === 0 && named === null && !/[\s_({]/.test(query) ? { ...said, isEmpty: true } : said;
   },
 });
 

@@ -1,6 +1,7 @@
 // Turns the result of a range query into a plot that is attached to the answer.
 import type { Attachment } from "../../core/messages/message.ts";
 import type { Line, Picture } from "../../core/messages/picture.ts";
+import { plotFile } from "../../core/messages/plot-file.ts";
 import type { Unit } from "../../core/text/value-text.ts";
 import type { Series } from "./series.ts";
 import { compareSeriesLabels } from "./series-labels.ts";
@@ -16,12 +17,7 @@ export interface Plotted extends Pick<Picture, "fromMs" | "untilMs" | "zone" | "
 }
 
 export function plotOf(plotted: Plotted): Attachment {
-  return {
-    name: "metrics.png",
-    title: plotted.title,
-    text: `The plot of ${plotted.title} can't be drawn. The answer has its figures.`,
-    picture: pictureOf(plotted),
-  };
+  return plotFile(pictureOf(plotted), `The plot of ${plotted.title} can't be drawn. The answer has its figures.`);
 }
 
 export function pictureOf(plotted: Plotted): Picture {

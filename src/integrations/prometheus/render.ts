@@ -2,6 +2,7 @@
 
 import type { ClusterView } from "../../core/config/cluster-scope.ts";
 import { bold, code, type Message, message, type Part, type Text } from "../../core/messages/message.ts";
+import { phoneTable } from "../../core/messages/phone-table.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import { formatSparkline } from "../../core/messages/sparkline.ts";
 import { type Unit, unitOf, valueText } from "../../core/text/value-text.ts";
@@ -20,10 +21,13 @@ export interface SeriesView extends Omit<MetricsResult, "view"> {
   /** Follows the title: " (production)". */
   readonly clusters?: string;
   readonly on: { readonly title: string };
+  readonly isForProgram: boolean;
 }
 
 /** What a phone shows without scrolling. */
 const maxRows = 10;
+/** Programs get the columns LAST, LOW, HIGH and COURSE. */
+const lowFirst = [1, 3, 2, 4];
 
 export function seriesMessage(shown: SeriesView): Message {
   const { series: answered, warnings, query, on, range, named, place, limits, thresholds, clusters = "" } = shown;
@@ -57,7 +61,7 @@ export function seriesMessage(shown: SeriesView): Message {
     summary,
     [
       { kind: "text", text: [...what, ` ${when}, ${on.title}`] },
-      ...tableOf(series, { unit, isOverTime: range !== null }),
+      ...tableOf(series, { unit, isOverTime: range !== null, isForProgram: shown.isForProgram }),
       ...limitText(limits, unit),
       ...warned,
     ],
@@ -68,29 +72,44 @@ export function seriesMessage(shown: SeriesView): Message {
 /** The highest come first. */
 function tableOf(
   series: readonly Series[],
-  { unit, isOverTime }: { readonly unit: Unit; readonly isOverTime: boolean },
+  {
+    unit,
+    isOverTime,
+    isForProgram,
+  }: { readonly unit: Unit; readonly isOverTime: boolean; readonly isForProgram: boolean },
 ): readonly Part[] {
   const { shared, label, nameOf } = compareSeriesLabels(series);
-  const isOne = series.length === 1;
+  const labels: readonly Part[] = shared.length === 0 ? [] : [{ kind: "small", text: [labelText(shared)] }];
+  const [only] = series;
+  if (only !== undefined && series.length === 1 && !isForProgram) return [...labels, ...courseOf(only, unit)];
   const shown = series.slice(0, maxRows);
-  const rows = shown.map((one) => [
-    ...(isOne ? [] : [nameOf(one)]),
-    lastText(one, unit),
-    ...(isOverTime ? overTime(one, unit) : []),
-  ]);
-  const columns = [
-    ...(isOne ? [] : [label?.toUpperCase() ?? "SERIES"]),
-    ...(isOverTime ? ["LAST", "LOW", "HIGH", "COURSE"] : ["VALUE"]),
-  ];
+  const rows = shown.map((one) => [nameOf(one), lastText(one, unit), ...(isOverTime ? overTime(one, unit) : [])]);
+  const columns = [label?.toUpperCase() ?? "SERIES", ...(isOverTime ? ["LAST", "HIGH", "LOW", "COURSE"] : ["VALUE"])];
   const more = series.length - shown.length;
   return [
-    ...(shared.length === 0 ? [] : [{ kind: "small", text: [labelText(shared)] } as const]),
-    { kind: "table", columns, rows },
+    ...labels,
+    isForProgram
+      ? {
+          kind: "table",
+          columns,
+          rows,
+          ...(isOverTime ? { programOrder: [...(series.length === 1 ? [] : [0]), ...lowFirst] } : {}),
+        }
+      : phoneTable({ columns, rows }, { verdict: ["VALUE", "LAST"] }),
     ...(more === 0
       ? []
       : [
           { kind: "small", text: [`${more} more are lower. To see fewer, name labels or use sum(…) by (…).`] } as const,
         ]),
+  ];
+}
+
+/** As lines, since a phone cuts off a table of four columns. */
+function courseOf(one: Series, unit: Unit): readonly Part[] {
+  const [high, low, course = ""] = overTime(one, unit);
+  return [
+    { kind: "text", text: [`${course} last `.trimStart(), bold(lastText(one, unit))] },
+    { kind: "text", text: [`High ${high}, low ${low}`] },
   ];
 }
 
@@ -124,9 +143,9 @@ function overTime(one: Series, unit: Unit): readonly string[] {
   if (values.length === 0) return ["–", "–", ""];
   const [low, high] = [Math.min(...values), Math.max(...values)];
   return [
-    valueText(low, unitIn(one, unit)),
     valueText(high, unitIn(one, unit)),
-    formatSparkline(values, { low, high }),
+    valueText(low, unitIn(one, unit)),
+    formatSparkline(values, { low, high, endsWithLast: true }),
   ];
 }
 

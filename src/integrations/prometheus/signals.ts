@@ -14,6 +14,7 @@ import { thresholdOf } from "./threshold.ts";
 import { throttling } from "./throttling.ts";
 
 interface Watched {
+  readonly metric: string;
   readonly title: string;
   readonly unit: Unit;
   readonly limits: Limits;
@@ -24,6 +25,7 @@ interface Watched {
 
 /** Over 2 % of requests fail and three times as many as usual, or over 20 % whatever is usual. */
 const errors: Watched = {
+  metric: "errors",
   title: "failed requests",
   unit: "share",
   limits: { min: 0.02, surely: 0.2, needsBaseline: false },
@@ -33,6 +35,7 @@ const errors: Watched = {
 
 /** The 95th percentile is over a quarter of a second and three times the usual one. */
 const latency: Watched = {
+  metric: "latency",
   title: "response time, 95th percentile",
   unit: "seconds",
   limits: { min: 0.25, surely: Number.POSITIVE_INFINITY, needsBaseline: true },
@@ -94,7 +97,7 @@ async function symptoms(
     .map((one) => {
       const picture = pictureFor(one, { place, fromMs, untilMs, zone });
       const bounds = isRefusal(rules) ? [] : thresholdOf(rules, one.query, place);
-      return signalOf(one, { ...picture, bounds });
+      return signalOf(one, { ...picture, bounds, metric: one.of.metric });
     });
 }
 

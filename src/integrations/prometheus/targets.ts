@@ -1,7 +1,9 @@
 // `targets`: lists Prometheus's scrape targets that are down, the worst job first.
+
 import { formatServer } from "../../core/config/cluster-scope.ts";
 import { bold, type Message, message, type Piece, time } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
 import { withClusterNote } from "../system/cluster-note.ts";
 import type { ScrapeTarget } from "./state.ts";
 import { system } from "./system.ts";
@@ -38,7 +40,7 @@ function targetsMessage(found: readonly ScrapeTarget[], title: string): Message 
     const all = found.length === 0 ? `${title} scrapes nothing` : `No target of ${title} is down`;
     return message(`${all}.`, [
       { kind: "text", icon: found.length === 0 ? "warn" : "ok", text: [`${all}.`] },
-      { kind: "small", text: [`${found.length} targets in ${jobs.length} jobs.`] },
+      { kind: "small", text: [`${counted(found.length, "target")} in ${counted(jobs.length, "job")}.`] },
       ...waiting,
     ]);
   }
@@ -46,7 +48,7 @@ function targetsMessage(found: readonly ScrapeTarget[], title: string): Message 
     .map(([job, all]) => ({ job, all, down: all.filter(({ health }) => health === "down") }))
     .filter((one) => one.down.length > 0)
     .toSorted((a, b) => b.down.length / b.all.length - a.down.length / a.all.length || b.down.length - a.down.length);
-  const count = `${down.length} of ${found.length} targets ${down.length === 1 ? "is" : "are"} down`;
+  const count = `${down.length} of ${counted(found.length, "target")} ${down.length === 1 ? "is" : "are"} down`;
   return message(`${count} on ${title}`, [
     { kind: "text", text: [bold(count), ` on ${title}`] },
     { kind: "list", rows: broken.map(rowOf), toSee: "To see all of them, type for example: metrics up == 0" },

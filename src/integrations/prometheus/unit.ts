@@ -1,4 +1,4 @@
-// Infers the unit of a PromQL query from the names of its metrics, if its functions preserve it.
+// Infers the unit of a PromQL query from the names of its metrics: of a ratio, or if its functions preserve it.
 import { type Unit, unitOf } from "../../core/text/value-text.ts";
 
 const aside = [
@@ -8,21 +8,52 @@ const aside = [
 const keeping =
   /^(sum|min|max|avg|topk|bottomk|quantile|abs|sort|sort_desc|clamp_min|clamp_max|(sum|min|max|avg|last|quantile)_over_time)$/;
 const ofBuckets = /^(histogram_quantile|rate|increase|irate)$/;
-const keyword = /^(and|or|unless|offset|bool|start|end)$/i;
+const keyword = /^(and|or|unless|offset|bool|start|end|group_left|group_right)$/i;
+
+const timesHundred = /(?<![\w.])100\s*\*|\*\s*100(?![\w.])/;
+/** `or 0 * all` stands in for a count of failures that has no series. */
+const timesZero = /(?<![\w.])0\s*\*/g;
 
 export function unitOfQuery(query: string): Unit {
   const bare = aside.reduce((left, pattern) => left.replaceAll(pattern, ""), query);
-  if (/[*/%^]/.test(bare)) return "";
-  const calls = [...bare.matchAll(/([a-zA-Z_:][\w:]*)\s*\(/g)].map(([, name = ""]) => name);
+  const unit = unscaledUnit(bare.replace(timesHundred, "").replaceAll(timesZero, ""));
+  if (!timesHundred.test(bare)) return unit;
+  return unit === "share" ? "percent" : "";
+}
+
+function unscaledUnit(bare: string): Unit {
+  const [part = "", whole, ...more] = bare.split("/");
+  if (/[*%^]/.test(bare) || more.length > 0) return "";
+  // What follows `and` or `unless` only says when the ratio has a value.
+  if (whole !== undefined) return isShare(part, whole.split(/\b(?:and|unless)\b/i)[0] ?? "") ? "share" : "";
+  const calls = callsIn(bare);
   const isQuantile = calls.includes("histogram_quantile");
-  if (!calls.every((name) => keeping.test(name) || keyword.test(name) || (isQuantile && ofBuckets.test(name))))
-    return "";
-  const metrics = [...bare.matchAll(/(?<![\w:.])[a-zA-Z_:][\w:]*(?![\w:]|\s*\()/g)].map(([name]) => name);
-  const units = new Set(
-    metrics
-      .filter((name) => !keyword.test(name))
-      .map((name) => unitOf(isQuantile ? name.replace(/_bucket$/, "") : name)),
-  );
+  if (!calls.every((name) => keeping.test(name) || (isQuantile && ofBuckets.test(name)))) return "";
+  const units = new Set(metricsIn(bare).map((name) => unitOf(isQuantile ? name.replace(/_bucket$/, "") : name)));
   const [unit = ""] = units;
   return units.size === 1 ? unit : "";
+}
+
+const callsIn = (bare: string): readonly string[] =>
+  [...bare.matchAll(/([a-zA-Z_:][\w:]*)\s*\(/g)].map(([, name = ""]) => name).filter((name) => !keyword.test(name));
+
+const metricsIn = (bare: string): readonly string[] =>
+  [...bare.matchAll(/(?<![\w:.])[a-zA-Z_:][\w:]*(?![\w:]|\s*\()/g)]
+    .map(([name]) => name)
+    .filter((name) => !keyword.test(name));
+
+const outcome = /err|fail|success|hit|miss|throttl|drop|reject|timeout/;
+const capacity = /limit|resource_requests|capacity|quota|allocatable|(?:^|_)max(?:_|$)/;
+const measureOf = (metric: string): string | undefined =>
+  /bytes|seconds|replicas|inodes/.exec(metric.replace(/^.*_(?:bucket|count)$/, ""))?.[0];
+
+/** Whether both sides measure the same thing. A mean, such as seconds for each request, is no share. */
+function isShare(part: string, whole: string): boolean {
+  const [[above], below] = [metricsIn(part), metricsIn(whole)];
+  const [first] = below;
+  if (above === undefined || first === undefined) return false;
+  const counts = (side: string): boolean => callsIn(side).some((name) => name.startsWith("count"));
+  if (counts(part) || counts(whole)) return counts(part) && counts(whole);
+  if (below.includes(above) || first === above.replace(/_bucket$/, "_count") || capacity.test(first)) return true;
+  return measureOf(above) === measureOf(first) && (measureOf(above) !== undefined || outcome.test(above));
 }

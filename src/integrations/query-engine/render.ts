@@ -1,5 +1,10 @@
 // Renders running and queued Trino or Presto queries as a list that fits a phone.
-import { bold, code, type Message, message, type Part, type Piece } from "../../core/messages/message.ts";
+
+import { folded } from "../../core/messages/folded.ts";
+import { bold, code, type Message, message, type Piece } from "../../core/messages/message.ts";
+import { phoneTable } from "../../core/messages/phone-table.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import { counted } from "../../core/text/plural.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import type { Query } from "./query.ts";
 
@@ -12,8 +17,10 @@ interface About {
   readonly leftOut: number;
 }
 
-/** The limit for running queries, and again for queued ones. */
-const maxShown = 5;
+/** How many running and how many queued queries are written out, and how many more of each are folded away. */
+const maxRunning = 2;
+const maxQueued = 1;
+const maxFolded = 10;
 
 export function queriesMessage(queries: readonly Query[], about: About): Message {
   const running = queries.filter(({ isQueued }) => !isQueued).toSorted((a, b) => ranMs(b) - ranMs(a));
@@ -23,31 +30,49 @@ export function queriesMessage(queries: readonly Query[], about: About): Message
     ...(queries.length === 0 ? [] : ["Values and comments are left out of each query's text."]),
     ...(about.leftOut === 0 ? [] : [`Not counted: ${about.leftOut} that your filter leaves out.`]),
   ];
+  const shown = [...running.slice(0, maxRunning), ...queued.slice(0, maxQueued)];
+  const rest = [...running.slice(maxRunning).slice(0, maxFolded), ...queued.slice(maxQueued).slice(0, maxFolded)];
   return message(title, [
     { kind: "heading", text: title },
-    ...listed("Running, the slowest first", running, about),
-    ...listed("Queued, the longest wait first", queued, about),
+    ...listed("Running, the slowest first", running.slice(0, maxRunning)),
+    ...listed("Queued, the longest wait first", queued.slice(0, maxQueued)),
+    ...killMenu([...shown, ...rest], about),
+    ...others(rest, queries.length - shown.length),
     ...(remarks.length === 0 ? [] : [{ kind: "small", text: [remarks.join(" ")] } as const]),
   ]);
 }
 
-function listed(title: string, queries: readonly Query[], { instance }: About): readonly Part[] {
+function listed(title: string, queries: readonly Query[]): readonly Piece[] {
   if (queries.length === 0) return [];
-  const rows = queries.slice(0, maxShown).map((query) => rowOf(query, instance));
-  const toSee = "For one user's: `/ops queries --user USER`";
-  return [
-    { kind: "text", text: [bold(title)] },
-    { kind: "list", rows, others: queries.length - rows.length, toSee },
-  ];
+  return [{ kind: "text", text: [bold(title)] }, ...queries.flatMap(linesOf)];
 }
 
-function rowOf(query: Query, instance: string): readonly Piece[] {
-  const kill = `kill query ${query.id} --instance ${instance}`;
-  return [
-    { kind: "text", text: [bold(query.user || "no user"), ` ${stateText(query)} `, code(query.id)] },
-    { kind: "code", text: query.shape() || "(no text)" },
-    { kind: "buttons", buttons: [{ action: "run-command", label: "Kill", value: kill }] },
-  ];
+const userOf = ({ user }: Query): string => user || "no user";
+
+const linesOf = (query: Query): readonly Piece[] => [
+  { kind: "text", text: [bold(userOf(query)), ` ${stateText(query)} `, code(query.id)] },
+  { kind: "code", text: query.shape() || "(no text)" },
+];
+
+function others(listed: readonly Query[], count: number): readonly Piece[] {
+  if (count === 0) return [];
+  const title = counted(count, "more query");
+  const rows = listed.map((query) => [userOf(query), stateText(query), query.id, query.shape()]);
+  const more = `And ${count - listed.length} more. For one user's: `;
+  return folded(title, [
+    phoneTable({ caption: title, columns: ["USER", "STATE", "ID", "QUERY"], rows }, { verdict: ["STATE"] }),
+    ...(count > listed.length ? [{ kind: "small", text: [more, code("/ops queries --user USER")] } as const] : []),
+  ]);
+}
+
+/** The id tells apart the queries of one user that started together. */
+function killMenu(queries: readonly Query[], { instance }: About): readonly Piece[] {
+  if (queries.length === 0) return [];
+  const choices = queries.map((query) => ({
+    label: `${oneLine(userOf(query), 20)}, ${query.isQueued ? `queued ${formatDuration(query.elapsedMs)}` : `running ${formatDuration(ranMs(query))}`}, ${query.id}`,
+    command: `kill query ${query.id} --instance ${instance}`,
+  }));
+  return [{ kind: "menu", label: "Kill a query", choices }];
 }
 
 const ranMs = ({ elapsedMs, queuedMs }: Query): number => elapsedMs - queuedMs;

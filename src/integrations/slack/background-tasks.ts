@@ -1,7 +1,8 @@
 // Tracks the tasks that run after a Slack acknowledgement, to limit their number and wait for them at shutdown.
+
+import { within } from "../../core/async/within.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
-import { within } from "./within.ts";
 
 export interface BackgroundTasks {
   /** Starts the task and returns at once; false if too many are running. A failure is logged, never thrown. */

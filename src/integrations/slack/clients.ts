@@ -36,11 +36,11 @@ export interface ClientSettings {
   readonly token?: TokenListener;
 }
 
-export function makeClients(settings: ClientSettings): Clients {
+export function makeClients(settings: ClientSettings, wrap: (api: Api) => Api = (api) => api): Clients {
   return {
-    urgent: makeApi(settings, { timeout: 2_500, retryConfig: { retries: 0 } }),
-    outbox: makeApi(settings, { timeout: 8_000, retryConfig: { retries: 0 } }),
-    lookup: makeApi(settings, { timeout: 3_000, retryConfig: { retries: 1, minTimeout: 200, maxTimeout: 500 } }),
+    urgent: wrap(makeApi(settings, { timeout: 2_500, retryConfig: { retries: 0 } })),
+    outbox: wrap(makeApi(settings, { timeout: 8_000, retryConfig: { retries: 0 } })),
+    lookup: wrap(makeApi(settings, { timeout: 3_000, retryConfig: { retries: 1, minTimeout: 200, maxTimeout: 500 } })),
   };
 }
 

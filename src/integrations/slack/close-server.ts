@@ -1,7 +1,7 @@
 // Shuts down an HTTP server gracefully: requests in progress are answered, and idle connections are closed.
 import type { Server } from "node:http";
+import { within } from "../../core/async/within.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import { within } from "./within.ts";
 
 /** Slack waits three seconds for an acknowledgement, so a later one is useless. */
 export const acknowledgedWithinMs = 3_000;

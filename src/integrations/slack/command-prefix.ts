@@ -20,6 +20,7 @@ export function messageAs(message: Message, start: string): Message {
 /** Wraps a surface so that its answers name commands as the requester can type them. */
 export function withCommandPrefix(surface: Surface, command: string): Surface {
   const startFor = ({ threadTs }: Pick<Origin, "threadTs">) => commandPrefix(command, threadTs);
+  const { forms } = surface;
   return {
     ready: (input) => surface.ready(input)?.then((reply) => replyAs(reply, startFor(input.origin))) ?? null,
     command: async (input) => replyAs(await surface.command(input), startFor(input.origin)),
@@ -39,6 +40,10 @@ export function withCommandPrefix(surface: Surface, command: string): Surface {
       return isRefusal(shown) ? refusalAs(shown, start) : messageAs(shown, start);
     },
     ...(surface.incidentChannels === undefined ? {} : { incidentChannels: surface.incidentChannels }),
+    answerPosted: (...posted) => surface.answerPosted(...posted),
+    ...(forms === undefined
+      ? {}
+      : { forms: { ...forms, open: async (input) => replyAs(await forms.open(input), startFor(input.origin)) } }),
     postAltered: (...altered) => surface.postAltered(...altered),
   };
 }
@@ -60,11 +65,14 @@ function replyAs(reply: Reply, start: string): Reply {
 }
 
 function refusalAs(refusal: Refusal, start: string): Refusal {
-  const { message, hint } = refusal;
-  return { ...refusal, message: commandsAs(message, start), hint: commandsAs(hint, start) };
+  const { message, hint, atFields } = refusal;
+  const errors = Object.entries(atFields ?? {}).map(([field, text]) => [field, commandsAs(text, start)]);
+  const shown = atFields === undefined ? refusal : { ...refusal, atFields: Object.fromEntries(errors) };
+  return { ...shown, message: commandsAs(message, start), hint: commandsAs(hint, start) };
 }
 
 function formAs(form: Form, start: string): Form {
-  const { intro, body } = form;
-  return { ...form, intro: commandsAs(intro, start), ...(body === undefined ? {} : { body: messageAs(body, start) }) };
+  const { intro, body, lacks } = form;
+  const said = lacks === undefined ? form : { ...form, lacks: refusalAs(lacks, start) };
+  return { ...said, intro: commandsAs(intro, start), ...(body === undefined ? {} : { body: messageAs(body, start) }) };
 }

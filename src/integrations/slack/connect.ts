@@ -2,6 +2,7 @@
 
 import { Server } from "node:http";
 import { App, type Receiver } from "@slack/bolt";
+import { within } from "../../core/async/within.ts";
 import type { Json } from "../../core/json/json.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -9,6 +10,8 @@ import type { Log } from "../../core/ports/log.ts";
 import type { Surface } from "../../core/ports/surface.ts";
 import { hourMs } from "../../core/time/duration.ts";
 import { makeBackgroundTasks } from "./background-tasks.ts";
+import { respondWithFallback, withBlockFallback } from "./block-fallback.ts";
+import { type BlockStyle, BlockSupport } from "./block-support.ts";
 import { type Clients, makeClients } from "./clients.ts";
 import { acknowledgedWithinMs, closeServer } from "./close-server.ts";
 import { withCommandPrefix } from "./command-prefix.ts";
@@ -19,13 +22,11 @@ import { makeOwnPosts, type OwnPosts } from "./own-posts.ts";
 import { makeReplyPriority, type ReplyPriority } from "./priority.ts";
 import type { Ack, SlackContext } from "./receive/context.ts";
 import { handle } from "./receive/handle.ts";
-import { respondTo } from "./respond.ts";
 import { makeSeen, type Seen } from "./seen.ts";
+import { selectSupport } from "./select-support.ts";
 import { socketReceiver } from "./socket-receiver.ts";
-import { TakenBlocks } from "./taken-blocks.ts";
 import { tokenRefused, watchToken } from "./token-watch.ts";
 import { untilAnswered, type WaitListener } from "./until-answered.ts";
-import { within } from "./within.ts";
 import { fetchWorkspace, type SlackWorkspace } from "./workspace.ts";
 
 export interface SlackSettings {
@@ -41,6 +42,8 @@ export interface SlackSettings {
   readonly host: string;
   /** The slash command, with or without its slash. */
   readonly command: string;
+  /** "auto" when left out. */
+  readonly blocks?: BlockStyle;
   readonly maxFileBytes: number;
   readonly draw: (picture: Picture) => Promise<Uint8Array>;
 }
@@ -53,6 +56,7 @@ export interface SlackSession {
   /** Why Slack rejects the bot's token, as text for people; null while it accepts it. */
   readonly tokenRefusal: () => Promise<string | null>;
   readonly home: SlackWorkspace;
+  readonly blockSupport: BlockSupport;
   readonly ownPosts: OwnPosts;
   readonly peopleFirst: ReplyPriority;
   /** The channel of direct messages with a person. Throws Slack's errors. */
@@ -96,7 +100,10 @@ export async function openSlackSession(
   }
   const { clock, log } = ports;
   const token = watchToken({ clock, log });
-  const clients = makeClients({ ...settings, log, token: token.heard });
+  const blockSupport = new BlockSupport(clock, settings.blocks ?? "auto");
+  const clients = makeClients({ ...settings, log, token: token.heard }, (api) =>
+    withBlockFallback(api, { support: blockSupport, clock, log }),
+  );
   const home = await untilAnswered(ports, () => fetchWorkspace(clients.lookup));
   return {
     settings,
@@ -107,6 +114,7 @@ export async function openSlackSession(
       return code === null ? null : Object.values(tokenRefused(code)).join(" ");
     },
     home,
+    blockSupport,
     ownPosts: makeOwnPosts(5_000),
     peopleFirst: makeReplyPriority(clock),
     directChannel: directChannels(clients.lookup),
@@ -172,6 +180,8 @@ export async function connectSlack(
         if (mode === "socket") await within(clock, acknowledgedWithinMs, Promise.allSettled(taking), () => undefined);
         const stopped = Promise.resolve(app.stop()).catch(() => undefined);
         await (server instanceof Server ? closeServer(server, clock) : within(clock, 500, stopped, () => undefined));
+        // A payload that is acknowledged may not have started its work yet.
+        await within(clock, acknowledgedWithinMs, Promise.allSettled(taking), () => undefined);
         await works.settled(answersWithinMs);
         leaving.abort();
         await works.settled(stopNoticeMs);
@@ -235,7 +245,7 @@ function httpFor(slackSession: SlackSession, beside: OtherPathHandler): Receiver
 }
 
 function makeSlackContext(slackSession: SlackSession, surface: Surface): Omit<SlackContext, "leaving"> {
-  const { settings, clients, home, clock, log, ownPosts, peopleFirst } = slackSession;
+  const { settings, clients, home, clock, log, blockSupport, ownPosts, peopleFirst } = slackSession;
   const hosts = new Set(["files.slack.com"]);
   if (settings.apiUrl !== undefined) hosts.add(new URL(settings.apiUrl).host);
   return {
@@ -245,7 +255,8 @@ function makeSlackContext(slackSession: SlackSession, surface: Surface): Omit<Sl
     clock,
     log,
     ownPosts,
-    takenBlocks: new TakenBlocks(),
+    blockSupport,
+    selects: selectSupport(slackSession.mode, clock),
     peopleFirst,
     command: settings.command.replace(/^\//, ""),
     files: {
@@ -257,7 +268,7 @@ function makeSlackContext(slackSession: SlackSession, surface: Surface): Omit<Sl
     },
     directChannel: slackSession.directChannel,
     draw: settings.draw,
-    respond: (url, body) => respondTo(url, body, log),
+    respond: (url, body) => respondWithFallback(url, body, { support: blockSupport, clock, log }),
   };
 }
 

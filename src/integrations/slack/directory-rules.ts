@@ -71,6 +71,7 @@ export function notAMember(userId: string, why: string): Refusal {
     `${userId} is ${why} account.`,
     "Only full, active members of this workspace can use the bot. Ask one of them to do it.",
   );
+  if (why === "a bot's") return { ...refusal, isBot: true };
   return why === "a deactivated" || why === "an unknown" ? { ...refusal, isDeactivated: true } : refusal;
 }
 

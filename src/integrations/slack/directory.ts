@@ -3,7 +3,7 @@
 
 import type { GroupName } from "../../core/ids.ts";
 import type { Json } from "../../core/json/json.ts";
-import { at, textAt } from "../../core/json/json.ts";
+import { at, listAt, textAt } from "../../core/json/json.ts";
 import { humanOf, type Person, type PersonRef, refOf } from "../../core/person.ts";
 import { groupsBelow } from "../../core/policy/groups.ts";
 import type { GroupConfig } from "../../core/policy/policy.ts";
@@ -83,6 +83,22 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     maxAgeMs: () => userMaxAgeMs,
     max: 10_000,
     ask: async (channel) => at(await api.call("conversations.info", { channel }), "channel") ?? null,
+  });
+  const listings = makeCache<true>({
+    clock,
+    maxAgeMs: () => userMaxAgeMs / 2,
+    max: 1,
+    async ask() {
+      const asked = { types: "public_channel,private_channel", exclude_archived: true, limit: 999 };
+      let cursor = "";
+      do {
+        const askedAt = clock.now();
+        const page = await api.call("users.conversations", { ...asked, ...(cursor === "" ? {} : { cursor }) });
+        for (const channel of listAt(page, "channels")) channels.learn(textAt(channel, "id"), channel, askedAt);
+        cursor = textAt(page, "response_metadata", "next_cursor");
+      } while (cursor !== "");
+      return true;
+    },
   });
   const groups = makeUserGroups({ api, clock, maxAgeMs: groupMaxAgeMs });
   const channelIds = makeChannelNames({ api, clock });
@@ -201,9 +217,14 @@ export function makeDirectory(settings: DirectorySettings): Directory {
         return unknownIdentity(`in the group ${name}`);
       }
     },
-    channel: async (channelId) => {
+    loadChannels: () =>
+      listings.get("").then(
+        () => undefined,
+        () => undefined,
+      ),
+    channel: async (channelId, maxAgeMs) => {
       try {
-        return channelFacts(await channels.get(channelId), home);
+        return channelFacts(await channels.get(channelId, maxAgeMs), home);
       } catch (error) {
         const failure = failureOf(error);
         log.warn("could not read a channel from slack", { channel: channelId, why: failureText(failure) });
@@ -236,9 +257,11 @@ function channelFacts(channel: Json, home: SlackWorkspace): Channel | Refusal {
   const isDirect = at(channel, "is_im") === true || at(channel, "is_mpim") === true;
   const name = textAt(channel, "name") || (isDirect ? "direct message" : id);
   if (isShared(channel, home)) return sharedChannel(name);
-  return !isDirect && textAt(channel, "creator") === home.botUserId
-    ? { name, isDirect, isOurs: true }
-    : { name, isDirect };
+  if (isDirect) return { name, isDirect };
+  const isOutside = at(channel, "is_member") === false;
+  const closed = at(channel, "is_archived") === true ? "archived" : isOutside ? "not-a-member" : null;
+  const isOurs = textAt(channel, "creator") === home.botUserId;
+  return { name, isDirect, ...(isOurs && { isOurs }), ...(closed !== null && { closed }) };
 }
 
 /** True only if Slack itself said so. If Slack is unreachable, nothing is known about the group. */

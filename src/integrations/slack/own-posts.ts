@@ -3,6 +3,7 @@ import { createHash } from "node:crypto";
 import type { KnownBlock } from "@slack/types";
 import type { Json } from "../../core/json/json.ts";
 import { leafLetters } from "./receive/letters.ts";
+import { olderBlocks } from "./render/older-blocks.ts";
 
 export interface OwnPosts {
   /** Call before a post is updated, so that the resulting event matches the new text. */
@@ -15,18 +16,20 @@ export interface OwnPosts {
 const versionsKept = 4;
 
 export function makeOwnPosts(maxPosts: number): OwnPosts {
-  const posts = new Map<string, readonly string[]>();
+  const posts = new Map<string, readonly (readonly string[])[]>();
   return {
     wrote: (channelId, ts, blocks) => {
       const key = `${channelId}/${ts}`;
-      const letters = leafLetters({ blocks: JSON.parse(JSON.stringify(blocks)) as Json });
-      const versions = [digestOf(letters), ...(posts.get(key) ?? [])];
+      // Slack may show the older form of the blocks.
+      const forms = [...new Set([blocks, olderBlocks(blocks, "message")])];
+      const digests = forms.map((form) => digestOf(leafLetters({ blocks: JSON.parse(JSON.stringify(form)) as Json })));
+      const versions = [digests, ...(posts.get(key) ?? [])];
       posts.delete(key);
       posts.set(key, versions.slice(0, versionsKept));
       const oldest = posts.keys().next();
       if (posts.size > maxPosts && oldest.done !== true) posts.delete(oldest.value);
     },
-    isOurs: (channelId, ts, letters) => posts.get(`${channelId}/${ts}`)?.includes(digestOf(letters)) ?? null,
+    isOurs: (channelId, ts, letters) => posts.get(`${channelId}/${ts}`)?.flat().includes(digestOf(letters)) ?? null,
   };
 }
 

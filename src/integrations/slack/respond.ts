@@ -8,12 +8,20 @@ import { proxiedFetch, proxyErrorIn } from "../https/proxy.ts";
 import { isUnclear } from "./failure.ts";
 
 const respondMs = 4_000;
+/** A refusal with any status, also as plain text, which is how incoming webhooks answer. */
+const invalidBlocks = "invalid_blocks";
 
 /** "unknown": Slack did not confirm the answer, but the person may still see it. */
 export type Responded = "taken" | "refused" | "unknown";
 
+export interface UrlResponse {
+  readonly outcome: Responded;
+  /** Slack's code or the HTTP status of a failure; else "". */
+  readonly why: string;
+}
+
 /** Source: docs.slack.dev/interactivity/handling-user-interaction */
-export async function respondTo(url: string, body: Readonly<Record<string, unknown>>, log: Log): Promise<Responded> {
+export async function respondTo(url: string, body: Readonly<Record<string, unknown>>, log: Log): Promise<UrlResponse> {
   try {
     const response = await proxiedFetch(url, {
       method: "POST",
@@ -23,20 +31,22 @@ export async function respondTo(url: string, body: Readonly<Record<string, unkno
       signal: AbortSignal.timeout(respondMs),
     });
     const code = codeOf(await response.text());
-    if (response.ok && code === null) return "taken";
+    if (response.ok && code === null) return { outcome: "taken", why: "" };
     log.warn("slack rejected a response_url", { status: response.status, ...(code === null ? {} : { code }) });
-    return response.status >= 500 || (code !== null && isUnclear(code)) ? "unknown" : "refused";
+    const isUnknown = code !== invalidBlocks && (response.status >= 500 || (code !== null && isUnclear(code)));
+    return { outcome: isUnknown ? "unknown" : "refused", why: code ?? `HTTP ${response.status}` };
   } catch (error) {
     const unsent = proxyErrorIn(error);
     log.warn("response_url did not answer", {
       why: unsent?.message ?? (error instanceof Error ? error.name : "unknown"),
     });
-    return unsent === null ? "unknown" : "refused";
+    return { outcome: unsent === null ? "unknown" : "refused", why: "" };
   }
 }
 
 /** Slack may say no with a status of 200, as everywhere in its API; what is not JSON, such as "ok", says no more than the status. */
 function codeOf(body: string): string | null {
+  if (body.trim() === invalidBlocks) return invalidBlocks;
   const answer = tryJson(body);
   return at(answer, "ok") === false ? textAt(answer, "error") : null;
 }

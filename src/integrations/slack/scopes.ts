@@ -3,6 +3,7 @@
 /** Source: docs.slack.dev/reference/methods, one page per method. */
 export const methods = {
   "apps.connections.open": [],
+  "assistant.threads.setStatus": ["chat:write"],
   "auth.test": [],
   "blocks.validate": [],
   "bookmarks.add": ["bookmarks:write"],

@@ -2,8 +2,8 @@
 // It leaves no promise rejection unhandled.
 import type { App, Receiver } from "@slack/bolt";
 import { backoffMs } from "../../core/async/backoff.ts";
+import { within } from "../../core/async/within.ts";
 import { closeSlackSocket, openSlackSocket, type SlackSocket, type SlackSocketSettings } from "./socket.ts";
-import { within } from "./within.ts";
 
 export interface SocketSettings extends SlackSocketSettings {
   /** Called once when no reconnecting can help: the app token no longer works. */

@@ -1,6 +1,7 @@
 // Opens and closes one Socket Mode connection to Slack, and reports when it ends or is about to.
 
 import { type App, SocketModeReceiver } from "@slack/bolt";
+import { within } from "../../core/async/within.ts";
 import { mapAt } from "../../core/json/json.ts";
 import { checkJsonLimits, tryJson } from "../../core/json/read-json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -10,7 +11,6 @@ import { webOptions } from "./clients.ts";
 import { failureOf, failureText, isTokenFailure } from "./failure.ts";
 import { slackLogger } from "./logger.ts";
 import { ignoreStalls, pongWithinMs } from "./pong-timeout.ts";
-import { within } from "./within.ts";
 
 export interface SlackSocketSettings {
   readonly appToken: string;

@@ -22,6 +22,7 @@ export function portsByCluster(
         : {
             values: (query, atMs) => gauge(portIn(null)).values(query, atMs),
             served: (workload, range) => gauge(portIn(workload.cluster)).served(workload, range),
+            errorPlot: (workload, range) => gauge(portIn(workload.cluster)).errorPlot(workload, range),
           },
     signals:
       signals === undefined

@@ -13,6 +13,7 @@ import type { Pages } from "../../core/ports/pages.ts";
 import type { Pipelines } from "../../core/ports/pipelines.ts";
 import type { QueryEngine } from "../../core/ports/query-engine.ts";
 import type { Signals } from "../../core/ports/signals.ts";
+import type { ResourceName } from "../../core/ports/systems.ts";
 import type { Tracker } from "../../core/ports/tracker.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -96,6 +97,8 @@ export interface SystemDefinition<Port, Settings> {
   readonly pipelines?: (port: Port) => Pipelines;
   /** For a query engine whose workers `resize` sets. */
   readonly engine?: (port: Port) => QueryEngine;
+  /** For a system whose resources `status` and other verbs find by name. */
+  readonly resources?: (port: Port) => Promise<readonly ResourceName[] | Refusal>;
   /** For an issue tracker, in which follow-ups become tickets. */
   readonly tracker?: (port: Port) => Tracker;
   /** For a system that grants temporary membership. */
@@ -134,6 +137,7 @@ export interface AnySystem {
   marks?(port: unknown): ChangeMarks | null;
   pipelines?(port: unknown): Pipelines;
   engine?(port: unknown): QueryEngine;
+  resources?(port: unknown): Promise<readonly ResourceName[] | Refusal>;
   tracker?(port: unknown): Tracker;
   members?(port: unknown): AccessTarget;
   fakeSystem(): Promise<FakeSystem<unknown>>;

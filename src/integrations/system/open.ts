@@ -119,6 +119,7 @@ export function openInstance(
     marks: system.marks?.(port) ?? null,
     ...(system.pipelines && { pipelines: system.pipelines(port) }),
     ...(system.engine && { engine: system.engine(port) }),
+    ...(system.resources && { resources: async () => (await system.resources?.(port)) ?? [] }),
     tracker: system.tracker?.(port) ?? null,
   };
 }

@@ -30,7 +30,8 @@ export type ListedSystem = AnySystem | NatsSystem;
 export const isOverNats = (system: object): system is NatsSystem => "openOverNats" in system;
 export const isOverHttps = (system: ListedSystem): system is AnySystem => !isOverNats(system);
 
-interface Definition<Port> extends Pick<SystemDefinition<Port, undefined>, "name" | "title" | "examine" | "effects"> {
+interface Definition<Port>
+  extends Pick<SystemDefinition<Port, undefined>, "name" | "title" | "examine" | "effects" | "resources"> {
   readonly openOverNats: (connected: Connected) => Port;
   readonly fakeNats: NatsSystem["fakeNats"];
 }

@@ -17,7 +17,12 @@ export interface SystemRead<Port, P extends Params, F> extends ReadTraits {
   readonly params: P;
   readonly observe: (port: Port, args: ArgsOf<P>, commandContext: CommandContext) => Promise<F | Refusal>;
   /** Pure. `on` is the server that was asked. */
-  readonly answer: (facts: F, args: ArgsOf<P>, on: Pick<SystemInstance, "name" | "title">) => Message | Refusal;
+  readonly answer: (
+    facts: F,
+    args: ArgsOf<P>,
+    on: Pick<SystemInstance, "name" | "title">,
+    context: CommandContext,
+  ) => Message | Refusal;
 }
 
 export function readOf<Port, P extends Params, F>(
@@ -40,7 +45,7 @@ export function readOf<Port, P extends Params, F>(
       const facts = await waitingFor(on.title, observe(port, args as ArgsOf<P>, commandContext));
       return isRefusal(facts) ? facts : { facts, on };
     },
-    answer: ({ facts, on }, args) => answer(facts, args as ArgsOf<P>, on),
+    answer: ({ facts, on }, args, context) => answer(facts, args as ArgsOf<P>, on, context),
   });
   return { ...(action as unknown as AnyAction), system: system.name };
 }

@@ -3,7 +3,7 @@
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { isZone, shownAt } from "../../core/time/zone.ts";
-import { isValidSchedule, nextStart } from "./argo-cron.ts";
+import { isValidSchedule, nextStart } from "../cron.ts";
 import { matchesGlob } from "./argo-glob.ts";
 
 export interface WindowVerdict {

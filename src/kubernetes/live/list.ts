@@ -97,8 +97,10 @@ async function afterRefusal(cluster: Cluster, query: Query, { code, message, hin
   if (isRefusal(names)) return nothing;
   const some = await listEach(cluster, query, names.slice(0, maxNamespaces));
   if (some.whole.length === 0) return nothing;
-  return { ...some, gaps: [`${what} outside ${some.whole.join(", ")}: you may not list them in all namespaces.`] };
+  return { ...some, gaps: [`${what} outside ${some.whole.join(", ")}: ${notInAllNamespaces}`] };
 }
+
+export const notInAllNamespaces = "you may not list them in all namespaces.";
 
 function whatOf({ info }: Cluster, { kind, namespace }: ListQuery): string {
   return `${kind.resource}${kind.group && `.${kind.group}`}${namespace === null ? "" : ` in ${namespace}`} on ${info.name}`;

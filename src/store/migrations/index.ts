@@ -20,6 +20,7 @@ import { incidents } from "./0016-incidents.ts";
 import { checks } from "./0017-checks.ts";
 import { alertChecks } from "./0018-alert-checks.ts";
 import { refreshTokens } from "./0019-refresh-tokens.ts";
+import { watches } from "./0020-watches.ts";
 
 export const migrations: readonly Migration[] = [
   firstTables,
@@ -41,4 +42,5 @@ export const migrations: readonly Migration[] = [
   checks,
   alertChecks,
   refreshTokens,
+  watches,
 ];

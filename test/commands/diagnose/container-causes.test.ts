@@ -30,7 +30,7 @@ test("a release that crashes is the cause, with its log's reason and the way bac
     kind: "run",
     label: "Roll back to 1",
     verb: "rollback",
-    flags: "--to 1 because Release 2 ends with exit code 1",
+    flags: "--to 1",
     on: { kind: "Deployment", namespace: "shop", name: "checkout" },
   });
   assert.equal(since, Date.parse(ago(3)));

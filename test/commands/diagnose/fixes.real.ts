@@ -10,7 +10,7 @@ import { commandOf } from "../../../src/commands/diagnose/gather/command.ts";
 import { at, numberAt, textAt } from "../../../src/core/json/json.ts";
 import { startKubelet } from "../../cluster/kubelet.ts";
 import { until } from "../../cluster/until.ts";
-import { approve, messageText, oneApproval, requestChange, waitForCardText } from "../../support/chat.ts";
+import { approve, oneApproval, requestChange, waitForCardText } from "../../support/chat.ts";
 import { ana, type BotEnv, ben, startBotEnv } from "../../support/test-env.ts";
 import { type Fixed, fixed } from "./fixes/faults.ts";
 import { kindOfFix } from "./fixes/kinds.ts";
@@ -56,7 +56,7 @@ function testFix(fault: Fixed): void {
   const { name } = twinsOf(fault)[0];
   test(`${name}: ${fault.fix === null ? "no rollback is offered" : `the offered ${fault.fix} ends it`}`, async () => {
     await steps.get(name);
-    const { next, says } = await until(waitLimit(fault.cause), async () => {
+    const { next } = await until(waitLimit(fault.cause), async () => {
       const { told, text } = await ask(fault);
       assert.equal(told[0]?.cause, fault.cause, text);
       assert.ok(fault.fix === null || told[0].next.map(kindOfFix).includes(fault.fix), JSON.stringify(told[0]));
@@ -65,7 +65,7 @@ function testFix(fault: Fixed): void {
     assert.equal(next.map(kindOfFix).includes("rollback"), fault.fix === "rollback");
     const fix = next.find((one) => kindOfFix(one) === fault.fix);
     if (fix === undefined) return;
-    await carryOut(fix, says);
+    await carryOut(fix);
     await until(waitLimit("the end of the fault"), async () => {
       const { told, text, subject } = await ask(fault);
       assert.ok(
@@ -84,7 +84,7 @@ function testFix(fault: Fixed): void {
 /** One person types one command at a time. */
 let chat: Promise<unknown> = Promise.resolve();
 
-async function carryOut(fix: Next, finding: string): Promise<void> {
+async function carryOut(fix: Next): Promise<void> {
   if (fix.kind === "edit") {
     const [, ...words] = (fix.paste ?? "").match(/'[^']*'|\S+/g) ?? [];
     await bed.admin(...words.map((word) => word.replaceAll("'", "")));
@@ -97,7 +97,6 @@ async function carryOut(fix: Next, finding: string): Promise<void> {
   });
   chat = asked.catch(() => undefined);
   const card = await asked;
-  if (fix.verb === "rollback") assert.ok(messageText(card).includes(finding.slice(0, 15)), messageText(card));
   await waitForCardText(place, card, /is done/);
 }
 

@@ -22,7 +22,7 @@ test("a release that is killed now and then began to be so soon after it came, a
   const { causes, since } = diagnose(facts);
   assert.equal(since, now - 42 * 60_000);
   const [next] = causes[0]?.next ?? [];
-  assert.match(next?.kind === "run" ? (next.flags ?? "") : "", /^--to 1 because /);
+  assert.equal(next?.kind === "run" ? next.flags : "", "--to 1");
 });
 
 test("of a pod of last week only the last restart is known", () => {

@@ -1,16 +1,10 @@
-// Tests that a rollback is offered only where it would help, and that it carries the finding as its reason.
+// Tests that a rollback is offered only where it would help, and that its command holds no text of the finding.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import fc from "fast-check";
 import { diagnose } from "../../../src/commands/diagnose/diagnose.ts";
 import { commandOf } from "../../../src/commands/diagnose/gather/command.ts";
-import { nameOf } from "../../../src/commands/diagnose/named.ts";
-import { rollbackSteps, withReason } from "../../../src/commands/diagnose/release.ts";
-import { verbs } from "../../../src/commands/index.ts";
 import { type JsonObject, mapAt } from "../../../src/core/json/json.ts";
 import type { KubeObject } from "../../../src/core/kube/kube.ts";
-import { isRefusal } from "../../../src/core/refusal.ts";
-import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { crashing, deployment, factsOf, pod, replicaSet, unscheduled, waiting } from "./objects.ts";
 
 const release = (revision: number, minutes: number, container: JsonObject, annotations: JsonObject = {}) => ({
@@ -64,36 +58,7 @@ test("a release is blamed only if it changed what the cause depends on", () => {
 });
 
 test("Guarantee (diagnosis): The text of a finding can't change what its rollback does", () => {
-  const [step] = rollbackSteps({ revision: 2, before: 1, evidence: [] }, deployment());
-  assert.deepEqual(step?.kind === "run" && step.on, nameOf(deployment()));
-  const pieces = [
-    "--to",
-    "7",
-    "--dry-run",
-    "—share",
-    "-n",
-    "other",
-    "'",
-    '"',
-    "`",
-    "<!here>",
-    "=",
-    ",",
-    " ",
-    " ",
-    "\n",
-  ];
-  fc.assert(
-    fc.property(fc.array(fc.constantFrom(...pieces), { maxLength: 12 }), (log) => {
-      const next =
-        step === undefined ? undefined : withReason(step, { says: `It ends with ${log.join("")}`, evidence: [] });
-      assert.ok(next?.kind === "run");
-      const parsed = parse(commandOf(next, "production"), verbs);
-      assert.ok(!isRefusal(parsed) && "typed" in parsed);
-      assert.deepEqual({ ...parsed.typed }, { target: "production:shop/deployment/checkout", to: "1" });
-      assert.deepEqual([parsed.dryRun, parsed.share, parsed.namespace], [false, false, null]);
-      assert.match(parsed.reason ?? "", /^It ends with[^<`]*$/);
-    }),
-    { numRuns: 300 },
-  );
+  const { causes } = diagnose(factsOf([deployment(1, 0), release(1, 900, v1), release(2, 5, v2), failing(crashing())]));
+  const commands = causes[0]?.next.flatMap((one) => (one.kind === "run" ? [commandOf(one, "production")] : []));
+  assert.equal(commands?.[0], "rollback production:shop/deployment/checkout --to 1");
 });

@@ -11,6 +11,7 @@ import { actOn } from "../../../src/features/incidents/model/lifecycle.ts";
 import { mergeSteps } from "../../../src/features/incidents/model/merge.ts";
 import { openIncident } from "../../../src/features/incidents/model/open.ts";
 import { summaryMessage, updateDraft } from "../../../src/features/incidents/model/summary.ts";
+import { livingMessages } from "../../../src/features/incidents/record/store-step.ts";
 
 const minuteMs = 60_000;
 const config = { ...readSetting(incidents, {}), timeZone: "Europe/Berlin" };
@@ -77,6 +78,37 @@ test("the impact is an earlier one once the alerts have ended or the incident is
   ]);
   assert.match(updateDraft(failing, config), /31%/);
   assert.doesNotMatch(updateDraft(quiet, config), /31%/);
+});
+
+test("the summary leaves out an impact that the title states, and keeps one with another figure", () => {
+  const shows = (impact) =>
+    JSON.stringify(summaryMessage({ ...opened(), title: "checkout: 31% of requests fail", impact }, config));
+  assert.doesNotMatch(shows("31.1 % of requests fail"), /Impact/);
+  assert.match(shows("80 % of requests fail"), /Impact/);
+});
+
+test("every call follows the incident, and offers the lead only while that is free", () => {
+  const calls = ["U1", "U2"].map((to) => ({ to, key: `call:${to}`, text: "Calling you." }));
+  const sent = (incident) =>
+    livingMessages({ ...incident, calls }, config)
+      .filter(({ key }) => key.startsWith("call:"))
+      .map(({ message }) => JSON.stringify(message.parts));
+  const courses = [
+    [after(p0), /P0.*Calling you.*I lead/],
+    [{ ...opened(), room: { ...opened().room, channelId: "C9" } }, /"channelId":"C9"/],
+    [after({ kind: "role", role: "lead", to: by }), /^(?!.*I lead).*Lead: ana/],
+    [after({ kind: "resolve", text: "" }), /^(?!.*I lead).*resolved/],
+    [mergeSteps(opened(), opened("inc-2"), occasion)[0].incident, /^(?!.*I lead).*Merged into inc-2/],
+  ];
+  for (const [incident, says] of courses) assert.equal(sent(incident).filter((one) => says.test(one)).length, 2, says);
+  assert.deepEqual(sent({ ...after(p0), isPrivate: true }), []);
+});
+
+test("an incident's length is the same in its summary, its end and its update", () => {
+  const began = { ...opened(), startedAt: -12 * minuteMs };
+  const { incident, says } = actOn(began, { kind: "resolve", text: "" }, { ...occasion, now: 6 * minuteMs });
+  for (const said of [summaryMessage(incident, config), says, updateDraft(incident, config)])
+    assert.deepEqual([...new Set(JSON.stringify(said).match(/\b\d+m\b/g))], ["18m"]);
 });
 
 test("one alert has one key however it is written, and a wrong delivery is named", async () => {

@@ -125,7 +125,7 @@ test("drills and guesses are marked, and a merged incident's follow-up cites its
   for (const part of [
     "# Drill report inc-1",
     "**Duration (guess):** 11m",
-    "**Likely cause (guess):** a bad key (record 8)",
+    "**Why (guess):** a bad key. (record 8)",
     "**Follow-up 1 of inc-2:** Add a probe · owner Ana · due 2027-01-15 09:00 Europe/Berlin · open (record 10, [OPS-1](https://jira.example/%281%29))",
   ])
     assert.ok(report.includes(part), `${part}\n${report}`);

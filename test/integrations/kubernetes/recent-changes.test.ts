@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import type { JsonObject } from "../../../src/core/json/json.ts";
+import { type JsonObject, listAt, mapAt } from "../../../src/core/json/json.ts";
 import type { ChangesQuery, RecentChange } from "../../../src/core/ports/recent-changes.ts";
 import { RecentChanges } from "../../../src/integrations/kubernetes/recent/recent.ts";
 import { eventually, HandClock } from "../../support/hand-clock.ts";
@@ -69,6 +69,17 @@ test("somebody is named only where the object tells it of this very change", () 
   configMaps.put(earlier);
   // An entry that is taken away leaves every manager's time as it was.
   assert.deepEqual(told(), ["settings changed"]);
+});
+
+test("a write in the same second as the previous one is named too", () => {
+  const { clock, configMaps, list, told } = begun();
+  list();
+  const first = written("settings", { at: clock.now() });
+  configMaps.put(first);
+  const second = written("settings", { at: clock.now(), by: "kubectl-edit" });
+  const managedFields = [first, second].flatMap((one) => listAt(one, "metadata", "managedFields"));
+  configMaps.put({ metadata: { ...mapAt(second, "metadata"), managedFields } });
+  assert.deepEqual(told().toSorted(), ["settings changed by kubectl-edit", "settings created by deploy-bot"]);
 });
 
 test("leaders, the certificates of every namespace and what a list repeats are no changes", () => {

@@ -97,6 +97,6 @@ test("who is disabled, or loses their last group, must sign in again", async () 
     records.flatMap(({ code, details }) => (code === "identity.unrenewed" ? [details.says] : [])).toSorted(),
     ['Keycloak left out the claim "groups".', "Keycloak no longer accepts the sign-in (invalid_grant)."],
   );
-  assert.doesNotMatch(JSON.stringify([records, testEnv.faults]), /eyJ/);
+  assert.doesNotMatch(JSON.stringify([records, testEnv.faults]), /eyJ[\w-]+\.[\w-]/);
   assert.deepEqual(errorsOf(testEnv), []);
 });

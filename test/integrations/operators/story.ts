@@ -112,7 +112,7 @@ export async function operatorStory(t: TestContext, { server, broker, ofBot }: S
     assert.match(await said("get operator"), /No operator is registered/);
     await approved(await applied(operatorYaml("exports")));
     assert.match(await said("get operator"), /exports\s+v1alpha\s+export\s+active\s+0/);
-    assert.match(await said("get operator/exports"), /table\s+yes\s+What to export/);
+    assert.match(await said("get operator/exports"), /table \(required\):\s+What to export/);
     assert.match(await said("kubectl get operators"), /production (has no|does not)|no kind/i);
   });
 
@@ -129,7 +129,7 @@ export async function operatorStory(t: TestContext, { server, broker, ofBot }: S
       );
       assert.match(
         await said("get resource -w public"),
-        /NAME\s+VERSION\s+TYPE\s+WORKSPACE\s+STATUS\s+RUNTIME\s+OWNER\s+orders\s+v1beta\s+exports\/export\s+public\s+active\s+succeeded\s+ana/,
+        /NAME\s+RUNTIME\s+STATUS\s+VERSION\s+TYPE\s+WORKSPACE\s+OWNER\s+orders\s+succeeded\s+active\s+v1beta\s+exports\/export\s+public\s+ana/,
       );
       assert.match(await said("get resource orders"), /rows: 42.*shop\.orders/s);
     },
@@ -193,7 +193,7 @@ export async function operatorStory(t: TestContext, { server, broker, ofBot }: S
       await served.stop();
       assert.match(
         await said("get resource"),
-        /The operator exports can't be asked.*orders\s+–\s+exports\/export\s+public\s+unknown/s,
+        /The operator exports can't be asked.*orders\s+unknown\s+unknown\s+–\s+exports\/export\s+public/s,
       );
       served = await serve();
       for (const name of ["orders", "refunds"]) await requestAndComplete(testEnv, ana, `resource delete ${name}`);

@@ -106,3 +106,9 @@ test("the axis of a share ends at 100 %, unless a value is higher", () => {
   assert.deepEqual(marks(1), ["0 %", "25 %", "50 %", "75 %", "100 %"]);
   assert.equal(marks(1.1).at(-1), "120 %");
 });
+
+test("the last value is written out where a mark stands at the very end", () => {
+  const textsWithMarkAt = (atMs: number) => textsIn(svgOf(picture({ moments: [{ atMs, says: "rollback" }] })));
+  assert.ok(textsWithMarkAt(fromMs + 3_590_000).includes("29.5 %"));
+  assert.ok(!textsWithMarkAt(fromMs + 600_000).includes("29.5 %"));
+});

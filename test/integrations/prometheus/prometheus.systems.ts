@@ -10,7 +10,10 @@ import { namedQuery } from "../../../src/integrations/prometheus/named.ts";
 import type { Prometheus, PromqlResult } from "../../../src/integrations/prometheus/port.ts";
 import { system } from "../../../src/integrations/prometheus/system.ts";
 import { quoted } from "../../../src/integrations/prometheus/text.ts";
+import { oneApproval, requestAndComplete } from "../../support/chat.ts";
+import { lineOf } from "../../support/incidents.ts";
 import { portOf, serveFake } from "../../support/serve-fake.ts";
+import { ana, startTestEnv } from "../../support/test-env.ts";
 import { startPrometheus, type Watching } from "./server.ts";
 import { startShop } from "./shop.ts";
 
@@ -134,4 +137,29 @@ test("Debian's Prometheus reads back each text as it was put into a query", asyn
     }),
     { numRuns: 300 },
   );
+});
+
+test("a rollback's card says by Debian's Prometheus that the errors fell, and its thread has the plot", async (t) => {
+  const counters = { ok: 0, failed: 0, isBroken: true };
+  const labels = 'namespace="shop",pod="checkout-6d5f9c7b8d-x2x4q"';
+  const shop = await startShop(t, () => {
+    counters.ok += counters.isBroken ? 300 : 400;
+    counters.failed += counters.isBroken ? 100 : 0;
+    return `http_requests_total{${labels},code="200"} ${counters.ok}\nhttp_requests_total{${labels},code="500"} ${counters.failed}\n`;
+  });
+  const server = { url: await startPrometheus(t, { shop: [shop] }), allowPrivateNetwork: true, clusters: "production" };
+  const rule = { name: "metrics", when: { actions: "read", system: "prometheus" }, allow: true };
+  const config = (text: string): string =>
+    `${oneApproval(text).replace("  rules:\n", `  rules:\n    - ${JSON.stringify(rule)}\n`)}prometheus: [${JSON.stringify(server)}]
+afterChange: { window: 12s }
+`;
+  const testEnv = await startTestEnv(t, { config });
+  await testEnv.startBot();
+  while (counters.failed < 300) await pause(200);
+  await requestAndComplete(testEnv, ana, "rollback checkout because it fails");
+  counters.isBroken = false;
+  const card = await testEnv.card((one) => /Errors fell from 25 % to 0 %\./.test(lineOf(one)));
+  const shared = () => testEnv.slack.calls().filter(({ args }) => /failed-requests\.png$/.test(String(args.filename)));
+  await testEnv.slack.waitUntil(() => shared()[0], `the plot under ${card.ts}`, withinMs);
+  assert.deepEqual(testEnv.faults, []);
 });

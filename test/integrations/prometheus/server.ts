@@ -23,12 +23,14 @@ export interface Watching {
   readonly shop?: readonly string[];
   /** A file of rules. */
   readonly rules?: string;
+  /** `host:port` of the Alertmanager that gets its alerts. */
+  readonly alertmanager?: string;
 }
 
 /** Resolves with its address once it has looked at itself. */
 export async function startPrometheus(
   t: { after(work: () => Promise<void>): void },
-  { shop = [], rules = "groups: []" }: Watching = {},
+  { shop = [], rules = "groups: []", alertmanager }: Watching = {},
 ): Promise<string> {
   const program = findPrometheus(process.env);
   const directory = mkdtempSync(join(tmpdir(), "countersign-prometheus-"));
@@ -37,10 +39,13 @@ export async function startPrometheus(
   const file = join(directory, "prometheus.yml");
   const job = (name: string, targets: readonly string[]): string =>
     `  - { job_name: ${name}, honor_labels: true, static_configs: [{ targets: ${JSON.stringify(targets)} }] }\n`;
+  const alerting = alertmanager
+    ? `alerting: { alertmanagers: [{ static_configs: [{ targets: ["${alertmanager}"] }] }] }\n`
+    : "";
   writeFileSync(join(directory, "rules.yml"), rules);
   writeFileSync(
     file,
-    `global: { scrape_interval: 1s, evaluation_interval: 1s }\nrule_files: [rules.yml]\nscrape_configs:\n${job("itself", [`127.0.0.1:${port}`])}${job("shop", shop)}`,
+    `global: { scrape_interval: 1s, evaluation_interval: 1s }\nrule_files: [rules.yml]\n${alerting}scrape_configs:\n${job("itself", [`127.0.0.1:${port}`])}${job("shop", shop)}`,
   );
   const started = await startProcess({
     name: "prometheus",

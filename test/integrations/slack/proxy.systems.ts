@@ -38,7 +38,7 @@ for (const mode of ["socket", "http"] as const)
       const place = { channelId: slack.channel("#payments")?.id ?? "", threadTs: null };
       await shareFile(reached.clients.outbox, { name: "log.txt", title: "Log", bytes: Buffer.from("a line") }, place);
       assert.ok((await probeSlack("auth.test", { token: slack.botToken, apiUrl: slack.apiUrl, clock: realClock })).ok);
-      assert.equal(await respondTo(`${slack.url}/nothing`, {}, recordingLog()), "refused");
+      assert.equal((await respondTo(`${slack.url}/nothing`, {}, recordingLog())).outcome, "refused");
       assert.deepEqual([...new Set(proxy.seen())], [new URL(slack.url).host]);
       assert.deepEqual(
         log.told.filter(({ level }) => level === "warn" || level === "error"),
@@ -56,7 +56,7 @@ test("what the proxy refuses is logged with its reason, and an answer that it re
   const log = recordingLog();
   const opened = await openSlackSocket({ appToken: slack.appToken, apiUrl: slack.apiUrl, clock: realClock, log }, null);
   assert.equal(opened.kind, "later");
-  assert.equal(await respondTo("http://hooks.test:8080/", {}, log), "refused");
+  assert.equal((await respondTo("http://hooks.test:8080/", {}, log)).outcome, "refused");
   const reasons = log.told.filter(({ fields }) => /^the proxy .* \(403\)$/.test(String(fields.why)));
   assert.deepEqual(
     reasons.map(({ message }) => message),

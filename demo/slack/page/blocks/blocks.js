@@ -1,16 +1,20 @@
 // Draws a list of Block Kit blocks; each kind has its own small file.
+
 import { el } from "../dom.js";
 import { markdown, richText, textObject } from "../text/mrkdwn.js";
+import { drawContainer } from "./container.js";
+import { drawDataTable } from "./data-table.js";
 import { drawElement } from "./element.js";
 import { drawImage } from "./image.js";
 import { drawInput } from "./input.js";
+import { drawPlan } from "./plan.js";
 import { drawSection } from "./section.js";
 import { drawTable } from "./table.js";
 
 /** @typedef {import("./context.js").BlockContext} BlockContext */
 /** @typedef {import("./view-state.js").Loose} Loose */
 
-/** @param {readonly Loose[]} blocks @param {BlockContext} context */
+/** @param {readonly Loose[]} blocks @param {BlockContext} context @returns {HTMLElement} */
 export function drawBlocks(blocks, context) {
   return el(
     "div",
@@ -59,6 +63,12 @@ function blockContent(block, context) {
       return el("div", {}, markdown(block.text, names));
     case "table":
       return drawTable(block, context);
+    case "data_table":
+      return drawDataTable(block, context);
+    case "container":
+      return drawContainer(block, context, drawBlocks(block.child_blocks, context));
+    case "plan":
+      return drawPlan(block, context);
     case "file":
       return el("div", {}, `File ${block.external_id ?? ""}`);
     default:

@@ -2,6 +2,7 @@
 import { el } from "../dom.js";
 import { drawButton, drawOverflow } from "./button.js";
 import { drawChoices } from "./choices.js";
+import { drawExternalSelect } from "./external-select.js";
 import { drawFileInput } from "./file-input.js";
 import { drawMultiSelect } from "./multi-select.js";
 import { drawSelect } from "./select.js";
@@ -30,6 +31,8 @@ function elementContent(element, block, context) {
     case "conversations_select":
     case "channels_select":
       return drawSelect(element, block, context);
+    case "external_select":
+      return drawExternalSelect(element, block, context);
     case "multi_static_select":
     case "multi_users_select":
     case "multi_conversations_select":

@@ -28,7 +28,7 @@ export function drawTable(block, context) {
 }
 
 /** @param {Loose} cell @param {{ tag: string, settings: Loose, context: BlockContext }} how */
-function drawCell(cell, { tag, settings, context }) {
+export function drawCell(cell, { tag, settings, context }) {
   const names = context.app.names();
   const content =
     cell.type === "rich_text"

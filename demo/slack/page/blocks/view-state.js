@@ -15,6 +15,7 @@ const FIELD = {
   url_text_input: "value",
   number_input: "value",
   static_select: "selected_option",
+  external_select: "selected_option",
   multi_static_select: "selected_options",
   users_select: "selected_user",
   multi_users_select: "selected_users",
@@ -51,6 +52,15 @@ export function optionsOf(element) {
   return element.options ?? (element.option_groups ?? []).flatMap((/** @type {Loose} */ group) => group.options);
 }
 
+/** The options that the app has sent for external selects, by value. @type {Map<string, Loose>} */
+export const loadedOptions = new Map();
+
+/** @param {Loose} element @param {string} value @returns {Loose} */
+export function loadedOption(element, value) {
+  if (element.initial_option?.value === value) return element.initial_option;
+  return loadedOptions.get(value) ?? { text: { type: "plain_text", text: value }, value };
+}
+
 /** What stands in an element before anybody touched it. @param {Loose} element @returns {Answer} */
 export function initialAnswer(element) {
   const several =
@@ -84,6 +94,7 @@ export function slackValue(element, answer) {
 
 /** @param {Loose} element @param {string} field @param {Answer} answer */
 function fieldValue(element, field, answer) {
+  if (element.type === "external_select") return typeof answer === "string" ? loadedOption(element, answer) : null;
   if (field === "selected_option") return optionsOf(element).find((option) => option.value === answer) ?? null;
   if (field === "selected_options") {
     const chosen = /** @type {readonly string[]} */ (answer ?? []);

@@ -1,5 +1,6 @@
 // Draws text trees as DOM; the only place where text formats become elements.
 import { el, fragment } from "../dom.js";
+import { clock } from "./clock.js";
 import { parseMarkdown } from "./markdown-tree.js";
 import { parseMrkdwn } from "./mrkdwn-tree.js";
 import { parsePlain } from "./plain.js";
@@ -7,8 +8,6 @@ import { richTextTree } from "./rich-text-tree.js";
 
 /** @typedef {import("./tree.d.ts").TextNode} TextNode */
 /** @typedef {{ user(id: string): string | null, channel(id: string): string | null, me: string, openChannel(id: string): void }} Names */
-
-const clock = () => ({ nowMs: Date.now() });
 
 /** @param {string} text @param {Names} names */
 export function mrkdwn(text, names) {

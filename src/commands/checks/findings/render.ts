@@ -1,6 +1,8 @@
 // Renders the digest of routine checks: the counts, the findings with their buttons, and what was not checked.
 
+import { folded } from "../../../core/messages/folded.ts";
 import { type Button, code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
+import { counted } from "../../../core/text/plural.ts";
 import type { SuggestedFix } from "../../../core/verbs/check.ts";
 import { type Digest, type Finding, maxRememberedFindings } from "./digest.ts";
 
@@ -16,6 +18,8 @@ interface View {
 }
 
 const pageSize = 10;
+/** The other findings of a page are folded away. */
+const maxOpen = 5;
 const maxLineLength = 300;
 
 export function render(digest: Digest, view: View): Message {
@@ -29,11 +33,13 @@ export function render(digest: Digest, view: View): Message {
   if (left > 0) more.push({ label: `${left} more ${show}`, command: `${again} ${show} --page ${page + 1}` });
   if (show === "new" && digest.known.length > 0)
     more.push({ label: `Show ${digest.known.length} known`, command: `${again} known` });
+  const rows = all.slice((page - 1) * pageSize, page * pageSize).map((one) => rowOf(one, show));
   const isWell = digest.known.length === 0 && digest.unchecked.length === 0;
   return message(summary, [
     { kind: "heading", icon: digest.new.length > 0 ? "warn" : isWell ? "ok" : "info", text: summary },
-    ...all.slice((page - 1) * pageSize, page * pageSize).flatMap((one) => rowOf(one, show)),
-    ...notesOf(digest, view),
+    ...rows.slice(0, maxOpen).flat(),
+    ...folded(counted(rows.length - maxOpen, "more finding"), rows.slice(maxOpen).flat()),
+    ...folded(notesTitle(digest), notesOf(digest, view), rows.length > 0 && digest.unchecked.length > 0),
     ...(more.length === 0 ? [] : [{ kind: "buttons", buttons: more.map(buttonOf) } as const]),
   ]);
 }
@@ -52,6 +58,8 @@ function rowOf({ says, isFailing, since, fix, byHand }: Finding, show: Shown): r
     { kind: "buttons", buttons: [buttonOf(fix)] },
   ];
 }
+
+const notesTitle = ({ unchecked }: Digest): string => `Incomplete: ${unchecked.map(({ name }) => name).join(", ")}`;
 
 function notesOf({ unchecked, forgotten }: Digest, { set, place }: View): readonly Piece[] {
   const notes = unchecked.flatMap(({ name, reasons }): Piece[] => {

@@ -4,8 +4,8 @@ import { fullName, typedName } from "../../../core/kube/kube.ts";
 import type { Check, Verdict } from "../../../core/verbs/check.ts";
 import { inClusters } from "../../../kubernetes/live/in-clusters.ts";
 import { readClusterBackups } from "../../backups/backups.ts";
-import { ageLine } from "../../backups/providers/render.ts";
-import { type BackupStatus, backupStatusOf } from "../../backups/providers/status.ts";
+import { ageLine } from "../../backups/render.ts";
+import { type BackupStatus, backupStatusOf } from "../../backups/status.ts";
 import { describeFix } from "../findings/fixes.ts";
 
 export const backups: Check = {

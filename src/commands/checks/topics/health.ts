@@ -1,6 +1,6 @@
 // Routine check that finds failing workloads, pods and nodes, with the cause that `diagnose` finds.
 
-import type { Overview } from "../../../core/ports/clusters.ts";
+import type { Overview, UnhealthyPod } from "../../../core/ports/clusters.ts";
 import { noSystems } from "../../../core/ports/systems.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Check, SuggestedFix, Verdict } from "../../../core/verbs/check.ts";
@@ -33,10 +33,17 @@ export const health: Check = {
       ...(overview.isPartial ? [{ unchecked: `You may list only some workloads and pods on ${name}.` }] : []),
       ...unread.filter((one) => !stopped.includes(one)).map((unchecked) => ({ unchecked })),
       ...causes.map((cause) => failing(cause.on, cause.says, fixFor(cause, name))),
-      ...fromOverview(overview, name),
+      ...fromOverview({ ...overview, troubled: overview.troubled.filter((pod) => !isOfFailedCron(pod, causes)) }, name),
     ];
   }),
 };
+
+/** The CronJob has a finding of its own. It names its Jobs after the minute of their start. */
+const isOfFailedCron = ({ namespace, workload }: UnhealthyPod, causes: readonly Ranked[]): boolean =>
+  causes.some(
+    ({ on }) =>
+      on.kind === "CronJob" && on.namespace === namespace && workload.replace(/-\d+$/, "") === `Job/${on.name}`,
+  );
 
 function fromOverview({ workloads, troubled }: Overview, cluster: string): readonly Verdict[] {
   const withTrouble = new Set(troubled.map(({ namespace, workload }) => `${namespace} ${workload}`));

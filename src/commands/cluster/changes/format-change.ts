@@ -4,6 +4,12 @@ import { visible } from "../../../core/text/visible.ts";
 
 type ChangeSummary = Pick<RecentChange, "kind" | "what" | "from" | "to">;
 
+/** `checkout:v1 → v2` reads faster than the name twice. */
+function withoutSameName(from: string, to: string): string {
+  const name = /^[^:@,]+:(?=[^:@,]+$)/.exec(to)?.[0] ?? "";
+  return name !== "" && from.startsWith(name) && !from.includes(",") ? to.slice(name.length) : to;
+}
+
 export function formatRecentChange({ kind, what, from = "", to = "" }: ChangeSummary): string {
   const isNode = kind === "Node";
   switch (what) {
@@ -15,7 +21,7 @@ export function formatRecentChange({ kind, what, from = "", to = "" }: ChangeSum
     case "changed":
       return "was changed";
     case "image":
-      return `got a new image: ${visible(from)} → ${visible(to)}`;
+      return `got a new image: ${visible(from)} → ${visible(withoutSameName(from, to))}`;
     case "template":
       return "got a new pod template with the same images";
     case "restarted":

@@ -2,6 +2,7 @@
 
 import { requesterText, stateOf } from "../../../changes/render/request.ts";
 import { fieldManager } from "../../../core/kube/kube.ts";
+import { folded } from "../../../core/messages/folded.ts";
 import {
   bold,
   code,
@@ -23,28 +24,60 @@ import { formatRecentChange } from "./format-change.ts";
 interface Line {
   readonly at: number;
   readonly text: Text;
+  /** Lower says more. */
+  readonly rank: number;
 }
 
-export function render(facts: Facts): Message | Refusal {
+/** Up to `maxUnfolded` lines fit a phone's screen. Of more, `shownOfMany` are shown and the others folded. */
+const maxUnfolded = 8;
+const shownOfMany = 5;
+const maxFolded = 50;
+const toSee = "To see fewer, name a workload, or add a shorter --since.";
+
+/** An installation creates many objects at once, and “was changed” does not say what. */
+const ranks: Partial<Record<RecentChange["what"], number>> = { deployed: 1, changed: 2, created: 3 };
+const rankOf = ({ what, kind }: RecentChange): number =>
+  what === "deployed" && kind !== "HelmRelease" ? 0 : (ranks[what] ?? 0);
+
+export function render(facts: Facts, isForProgram = false): Message | Refusal {
   const { where, since, until, seen, own } = facts;
   const ofRequest = new Map(own.requests.map((one) => [one.request.id as string, [] as RecentChange[]]));
   const others: RecentChange[] = [];
   for (const change of seen.changes) (ofRequest.get(requestOf(change, own.requests) ?? "") ?? others).push(change);
   const lines: Line[] = [
-    ...others.map((change) => ({ at: change.at, text: changeText(change, facts) })),
-    ...own.requests.map((one) => ({ at: one.at, text: requestText(one, ofRequest.get(one.request.id) ?? []) })),
+    ...others.map((change) => ({ at: change.at, text: changeText(change, facts), rank: rankOf(change) })),
+    ...own.requests.map((one) => ({
+      at: one.at,
+      text: requestText(one, ofRequest.get(one.request.id) ?? []),
+      rank: 0,
+    })),
   ].sort((a, b) => b.at - a.at);
   const back = `in the last ${formatDurationArg(until - since)}`;
-  const notes = notesOf(facts).map((text): Part => ({ kind: "small", text }));
+  const notes = [
+    ...staleWarning(facts),
+    ...folded(
+      "What may be missing",
+      notesOf(facts).map((text): Piece => ({ kind: "small", text })),
+      lines.length > 0,
+    ),
+  ];
   if (lines.length === 0)
     return message(`No changes to ${where} ${back}.`, [
       { kind: "text", icon: "info", text: [`No changes to ${where} were seen ${back}.`] },
       ...notes,
     ]);
-  const rows = lines.map(({ at, text }): readonly Piece[] => [{ kind: "text", text: [time(at), " · ", ...text] }]);
+  const telling =
+    isForProgram || lines.length <= maxUnfolded
+      ? lines
+      : lines.toSorted((a, b) => a.rank - b.rank).slice(0, shownOfMany);
+  const rest = lines.filter((line) => !telling.includes(line));
+  const pieceOf = ({ at, text }: Line): Piece => ({ kind: "text", text: [time(at), " · ", ...text] });
+  const left: readonly Piece[] =
+    rest.length > maxFolded ? [{ kind: "small", text: [`${rest.length - maxFolded} more are older. ${toSee}`] }] : [];
   const count = counted(lines.length, "change");
   return message(`${count} to ${where} ${back}`, [
-    { kind: "list", rows, toSee: "To see fewer, name a workload, or add a shorter --since." },
+    { kind: "list", rows: lines.filter((line) => telling.includes(line)).map((line) => [pieceOf(line)]), toSee },
+    ...folded(counted(rest.length, "more change"), [...rest.slice(0, maxFolded).map(pieceOf), ...left]),
     ...notes,
   ]);
 }
@@ -101,8 +134,15 @@ function requestText({ request }: BotChange, changes: readonly RecentChange[]): 
 /** A reopened watch delivers what was missed. */
 const lateMs = 60_000;
 
-function notesOf({ since, until, seen, own }: Facts): readonly Text[] {
-  const { gaplessSince, asOf, droppedUntil, unwatched, hidden } = seen;
+function staleWarning({ until, seen: { asOf } }: Facts): readonly Part[] {
+  if (asOf === null || until - asOf <= lateMs) return [];
+  return [
+    { kind: "text", icon: "warn", text: ["The cluster does not answer: changes since ", time(asOf), " are missing."] },
+  ];
+}
+
+function notesOf({ since, seen, own }: Facts): readonly Text[] {
+  const { gaplessSince, droppedUntil, unwatched, hidden } = seen;
   const notes: Text[] = [];
   if (gaplessSince === null) notes.push(["The bot has just begun to watch this cluster: changes may be missing."]);
   else
@@ -111,8 +151,6 @@ function notesOf({ since, until, seen, own }: Facts): readonly Text[] {
       time(Math.max(gaplessSince, droppedUntil ?? 0)),
       ...(Math.max(gaplessSince, droppedUntil ?? 0) > since ? [". Before that, changes may be missing."] : ["."]),
     ]);
-  if (asOf !== null && until - asOf > lateMs)
-    notes.push(["The cluster does not answer: changes since ", time(asOf), " are missing."]);
   if (droppedUntil !== null && droppedUntil > since)
     notes.push(["There were too many changes: the oldest are no longer kept."]);
   if (unwatched.length > 0)

@@ -1,6 +1,16 @@
 // Renders the result of a log search: the count, the trend, the most frequent patterns and the newest lines.
 
-import { bold, code, type Message, message, type Part, type Text, time } from "../../../core/messages/message.ts";
+import { folded } from "../../../core/messages/folded.ts";
+import {
+  bold,
+  code,
+  type Message,
+  message,
+  type Part,
+  type Piece,
+  type Text,
+  time,
+} from "../../../core/messages/message.ts";
 import { formatSparkline } from "../../../core/messages/sparkline.ts";
 import { type LogSearchQuery, logLevels } from "../../../core/ports/log-search.ts";
 import { dayMs, formatDuration, minuteMs } from "../../../core/time/duration.ts";
@@ -34,7 +44,7 @@ export function logMessage(found: FoundLogs): Message {
     ...warned,
     ...(perMinute === null ? [] : trendParts(perMinute, sought.fromMs)),
     ...patternParts(found),
-    ...newest(found, total),
+    ...folded("The newest lines", newest(found, total), found.patterns.length > 0),
   ];
   return message(`${counted} found in ${where}`, parts, burstPlot(found));
 }
@@ -65,7 +75,7 @@ function patternParts({ patterns, patternsOf }: FoundLogs): readonly Part[] {
   ];
 }
 
-function newest({ lines, sought }: FoundLogs, total: number): readonly Part[] {
+function newest({ lines, sought }: FoundLogs, total: number): readonly Piece[] {
   const isLong = sought.untilMs - sought.fromMs >= dayMs;
   const at = (ms: number): string =>
     new Date(ms)

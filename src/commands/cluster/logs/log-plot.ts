@@ -1,5 +1,6 @@
 // Plots log lines per minute when a search finds a burst.
 import type { Attachment } from "../../../core/messages/message.ts";
+import { plotFile } from "../../../core/messages/plot-file.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { FoundLogs } from "./found-logs.ts";
 import { riseIn } from "./log-rise.ts";
@@ -15,21 +16,11 @@ export function burstPlot({ perMinute, sought, where, zone }: FoundLogs): readon
   const counts = isShort ? perMinute.slice(0, -1) : perMinute;
   const points = counts.map((count, minute) => [fromMs + minute * minuteMs, count] as const);
   const moments = [{ atMs: fromMs + rise.minute * minuteMs, says: "they rise" }];
+  const series = [{ name: where, points }];
   return [
-    {
-      name: "lines.png",
-      title,
-      text: `The plot of ${where} can't be drawn. The answer has its figures.`,
-      picture: {
-        title,
-        unit: "",
-        fromMs,
-        untilMs,
-        zone,
-        moments,
-        bounds: [],
-        series: [{ name: where, points }],
-      },
-    },
+    plotFile(
+      { title, unit: "", fromMs, untilMs, zone, moments, bounds: [], series },
+      `The plot of ${where} can't be drawn. The answer has its figures.`,
+    ),
   ];
 }

@@ -1,4 +1,5 @@
 // Renders the answer of `traces`: failed traces first, then the slowest.
+import { folded } from "../../../core/messages/folded.ts";
 import {
   bold,
   code,
@@ -38,7 +39,8 @@ export function tracesMessage({ failed, failedCount, slow, sought, server, warni
   return message(`${service}${where}: ${count} ${over}`, [
     { kind: "text", text: [...of, ": ", bold(count), ` ${over}, ${server}`] },
     ...warned,
-    { kind: "list", rows: [...failed, ...slow].map(rowOf), others: failedCount - failed.length, toSee },
+    { kind: "list", rows: (failed.length > 0 ? failed : slow).map(rowOf), others: failedCount - failed.length, toSee },
+    ...folded("The slowest that did not fail", failed.length > 0 ? slow.flatMap(rowOf) : []),
     ...(more.hasSlower ? [{ kind: "small", text: [`There may be slower ones. ${toSee}`] } as const] : []),
   ]);
 }

@@ -1,7 +1,9 @@
 // Renders the `describe` summary of EndpointSlices and the older Endpoints: the addresses behind a service.
+
 import { type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
+import { phoneTable } from "../../../core/messages/phone-table.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { type Endpoint, endpointsIn } from "../../../kubernetes/endpoints.ts";
 import { fieldsPart, type RelatedObjects } from "./related.ts";
@@ -58,7 +60,9 @@ export function endpointRows(endpoints: readonly Endpoint[]): readonly Part[] {
   const rows = endpoints
     .toSorted((a, b) => Number(a.isReady) - Number(b.isReady))
     .map(({ address, isReady, pod, node }) => [address, isReady ? "yes" : "no", pod, node]);
-  return [{ kind: "table", columns: ["ADDRESS", "READY", "POD", "NODE"], rows }];
+  return [
+    phoneTable({ caption: "Endpoints", columns: ["ADDRESS", "READY", "POD", "NODE"], rows }, { verdict: ["READY"] }),
+  ];
 }
 
 function portText(port: Json): string {

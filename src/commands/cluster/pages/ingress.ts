@@ -1,7 +1,9 @@
 // Renders the `describe` summary of an Ingress: its addresses, their services and whether those have endpoints.
+
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
+import { phoneTable } from "../../../core/messages/phone-table.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { readyOf } from "./endpoints.ts";
 import { fieldsPart, listRelated, type RelatedObjects } from "./related.ts";
@@ -26,7 +28,7 @@ function ingressParts(ingress: KubeObject, slices: RelatedObjects): readonly Par
     return `${hosts} (secret ${textAt(one, "secretName") || "of the controller"})`;
   });
   return [
-    { kind: "table", columns: ["ADDRESS", "SERVICE", "ENDPOINTS"], rows },
+    phoneTable({ columns: ["ADDRESS", "SERVICE", "ENDPOINTS"], rows }, { verdict: ["ENDPOINTS"] }),
     fieldsPart([
       ["TLS", tls.join("; ") || "none"],
       ["Class", textAt(ingress, "spec", "ingressClassName") || "the default"],

@@ -1,7 +1,9 @@
 // Renders the `describe` summary of a Node: its conditions, its taints and how full it is.
+
 import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
+import { phoneTable } from "../../../core/messages/phone-table.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isFinished } from "../../../kubernetes/drain.ts";
 import { requestOf } from "../../../kubernetes/pod-requests.ts";
@@ -79,7 +81,7 @@ function fullness(node: KubeObject, pods: RelatedObjects): readonly Part[] {
     row("Memory", sum("memory"), "memory"),
     ["Pods", String(running.length), max, percent(running.length, Number(max))],
   ];
-  return [{ kind: "table", columns: ["", "REQUESTED", "ALLOCATABLE", "%"], rows }];
+  return [phoneTable({ columns: ["", "REQUESTED", "ALLOCATABLE", "%"], rows }, { verdict: ["%"] })];
 }
 
 export function percent(part: number, all: number): string {

@@ -1,7 +1,9 @@
 // Renders the `describe` summary of a ResourceQuota, with the fullest resources first.
+
 import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { Part } from "../../../core/messages/message.ts";
+import { phoneTable } from "../../../core/messages/phone-table.ts";
 import { quantity } from "../../../kubernetes/quantity.ts";
 import { percent } from "./node.ts";
 import { fieldsPart } from "./related.ts";
@@ -26,7 +28,7 @@ export function quotaParts(quota: KubeObject): readonly Part[] {
   const isScoped = scopes.length > 0 || at(quota, "spec", "scopeSelector") !== undefined;
   return [
     state,
-    { kind: "table", columns: ["RESOURCE", "USED", "HARD", "%"], rows },
+    phoneTable({ columns: ["RESOURCE", "USED", "HARD", "%"], rows }, { verdict: ["%"] }),
     ...(isScoped ? [fieldsPart([["Only for pods that are", scopes.join(", ") || "chosen by its scopeSelector"]])] : []),
   ];
 }

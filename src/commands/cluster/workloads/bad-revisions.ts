@@ -7,6 +7,7 @@ import type { Ports } from "../../../core/ports/index.ts";
 import type { PastChange } from "../../../core/ports/past-changes.ts";
 import { objectChanges } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { knownBadUndo } from "../../../core/verbs/undo-if-worse.ts";
 import { rolloutHash, rolloutRevision, rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { isControlledBy, numbersOf, type Revision, withoutHash } from "../../../kubernetes/history.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
@@ -41,6 +42,12 @@ export async function listMarkedRevisions(
   });
 }
 
+/** The undo of a change restores the revision that runs now. */
+export function checkRevisionNotBad({ ref }: Live, revisions: readonly Revision[]): Refusal | null {
+  const now = revisions.at(-1);
+  return now?.problem === undefined ? null : knownBadUndo(ref, `Revision ${now.revision} ${now.problem}.`);
+}
+
 function rolledBackByBot({ revision }: Revision, past: readonly PastChange[]): string | null {
   for (const { invocation, plan, credit } of past) {
     const [change] = objectChanges(plan.changes);
@@ -65,6 +72,8 @@ function failedByBot({ template }: Revision, past: readonly PastChange[]): strin
       return is === true && was === false;
     }),
   );
+  if (last?.isWorse === true && last.plan.goals.length === 1)
+    return `made things worse when it was rolled out${last.credit}`;
   return last?.state === "failed" && last.plan.goals.length === 1
     ? `failed when it was rolled out${last.credit}`
     : null;

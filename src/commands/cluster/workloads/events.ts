@@ -2,8 +2,12 @@
 
 import { at, type Json, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
+import { folded } from "../../../core/messages/folded.ts";
+import { bold, type Piece, time } from "../../../core/messages/message.ts";
+import { phoneTable } from "../../../core/messages/phone-table.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { counted } from "../../../core/text/plural.ts";
 import { rolloutsRunning } from "../../../kubernetes/live/workload-ref.ts";
 import { ownedBy } from "./owned.ts";
 
@@ -105,14 +109,52 @@ function firstTime(...values: readonly (Json | undefined)[]): number {
   return 0;
 }
 
-export const eventColumns = ["LAST SEEN", "REASON", "MESSAGE"] as const;
+/** How many events are written out. The others are folded away. */
+const maxEventsShown = 5;
 
-/** Uses few columns so that the message fits a phone. A warning gets a mark, and the count follows the reason. */
-export function eventRow(event: EventLine): readonly [string, string, string] {
-  const mark = event.type === "Warning" ? "⚠️ " : "";
-  const times = event.count > 1 ? ` ×${event.count}` : "";
-  return [clock(event.at).slice(event.at === 0 ? 0 : "2026-".length), `${mark}${event.reason}${times}`, event.text];
+/**
+ * The warnings, or the newest events if there is none, then a table of the others. `withObjects` is for events about
+ * more than one object.
+ */
+export function eventParts(events: readonly EventLine[], withObjects: boolean): readonly Piece[] {
+  const { Warning: warnings = [], other = [] } = Object.groupBy(events, ({ type }) =>
+    type === "Warning" ? type : "other",
+  );
+  const shown = (warnings.length > 0 ? warnings : other).slice(0, maxEventsShown);
+  const rest = [...warnings, ...other].slice(shown.length);
+  const about = (event: EventLine): readonly string[] => (withObjects ? [objectOf(event)] : []);
+  const lines = shown.flatMap((event): readonly Piece[] => [
+    {
+      kind: "text",
+      ...(event.type === "Warning" ? { icon: "warn" } : {}),
+      text: [bold(reasonOf(event)), `: ${event.text}`],
+    },
+    { kind: "small", text: [...about(event).map((one) => `${one} · `), event.at === 0 ? "unknown" : time(event.at)] },
+  ]);
+  if (rest.length === 0) return lines;
+  const moreWarnings = Math.max(0, warnings.length - shown.length);
+  const title = `${counted(rest.length, "more event")}${moreWarnings === 0 ? "" : `, with ${counted(moreWarnings, "warning")}`}`;
+  const columns = ["REASON", "MESSAGE", ...(withObjects ? ["OBJECT"] : []), "LAST SEEN"];
+  const rows = rest.map((event) => [markedReason(event), event.text, ...about(event), lastSeen(event)]);
+  return [...lines, ...folded(title, [phoneTable({ caption: title, columns, rows }, { verdict: ["REASON"] })])];
 }
+
+/** All events in their order, for programs. */
+export function eventTable(events: readonly EventLine[], withObjects: boolean): readonly Piece[] {
+  const columns = ["LAST SEEN", "REASON", "MESSAGE", ...(withObjects ? ["OBJECT"] : [])];
+  const rows = events.map((one) => [
+    lastSeen(one),
+    markedReason(one),
+    one.text,
+    ...(withObjects ? [objectOf(one)] : []),
+  ]);
+  return [{ kind: "table", columns, rows }];
+}
+
+const objectOf = ({ namespace, object }: EventLine): string => (namespace === "" ? object : `${namespace}/${object}`);
+const markedReason = (event: EventLine): string => `${event.type === "Warning" ? "⚠️ " : ""}${reasonOf(event)}`;
+const reasonOf = ({ reason, count }: EventLine): string => (count > 1 ? `${reason} ×${count}` : reason || "Event");
+const lastSeen = ({ at: ms }: EventLine): string => clock(ms).slice(ms === 0 ? 0 : "2026-".length);
 
 /** Formats a time in UTC, to the second. */
 export function clock(ms: number): string {

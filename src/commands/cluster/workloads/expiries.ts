@@ -1,6 +1,6 @@
 // Adds lines about certificates that expire soon to the answer of `status`.
 import { typedName } from "../../../core/kube/kube.ts";
-import { code, type Message, message, type Part, time } from "../../../core/messages/message.ts";
+import { code, type Message, type Part, time } from "../../../core/messages/message.ts";
 import type { Checks } from "../../../core/ports/checks.ts";
 import type { Expiry, Overview } from "../../../core/ports/clusters.ts";
 
@@ -27,11 +27,16 @@ export function withExpiries(answer: Message, seen: Seen, shown: readonly Expiry
   if (last?.of.length === shown.length && last.of.every((one, at) => one === shown[at])) return last.message;
   const now = Math.max(...seen.map(({ overview }) => overview?.asOf ?? 0));
   const summary = `${answer.summary.replace(/\.$/, "")}. ${shown.length === 1 ? "A certificate needs" : "Certificates need"} renewal.`;
-  const whole = message(summary, [
-    ...answer.parts,
+  // They are problems, so they precede the healthy workloads.
+  const healthy = answer.parts.findIndex(({ kind }) => kind === "table" || kind === "details");
+  const place = healthy < 0 ? answer.parts.length : healthy;
+  const parts: Message["parts"] = [
+    ...answer.parts.slice(0, place),
     ...shown.map((one) => lineOf(one, now)),
     { kind: "small", text: ["To see all, and to renew: ", code("/ops certificates")] },
-  ]);
+    ...answer.parts.slice(place),
+  ];
+  const whole = { ...answer, summary, parts };
   made.set(answer, { of: shown, message: whole });
   return whole;
 }

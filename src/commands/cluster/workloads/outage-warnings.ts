@@ -1,7 +1,7 @@
 // Adds a warning to an answer for each component of the bot that is unavailable.
 
 import { componentCatalog } from "../../../core/components.ts";
-import { bold, type Message, message, type Part, time } from "../../../core/messages/message.ts";
+import { bold, type Message, type Part, time } from "../../../core/messages/message.ts";
 import type { ComponentHealth } from "../../../core/ports/health.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 
@@ -10,11 +10,11 @@ export function withOutageWarnings(answer: Message, parts: readonly ComponentHea
   const away = parts.filter((part) => part.says !== null);
   if (away.length === 0) return answer;
   const summary = away.map((part) => `${part.title} ${componentCatalog[part.kind].state}.`).join(" ");
-  return message(
-    `${summary} ${answer.summary}`,
-    [...away.map(lineOf), { kind: "line" }, ...answer.parts],
-    answer.attachments,
-  );
+  return {
+    ...answer,
+    summary: `${summary} ${answer.summary}`,
+    parts: [...away.map(lineOf), { kind: "line" }, ...answer.parts],
+  };
 }
 
 function lineOf({ kind, title, since, says }: ComponentHealth): Part {

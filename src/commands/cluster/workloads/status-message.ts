@@ -1,10 +1,20 @@
 // Renders the answer of `status`.
-import { fullName } from "../../../core/kube/kube.ts";
-import { bold, code, type Message, message, type Part, time } from "../../../core/messages/message.ts";
+import { folded } from "../../../core/messages/folded.ts";
+import {
+  bold,
+  code,
+  type Message,
+  message,
+  type Part,
+  type Piece,
+  type PodsSeen,
+  type Text,
+  time,
+} from "../../../core/messages/message.ts";
+import { phoneTable } from "../../../core/messages/phone-table.ts";
 import type { Overview, OverviewScope, UnhealthyPod, WorkloadRow } from "../../../core/ports/clusters.ts";
 import { counted } from "../../../core/text/plural.ts";
-import { formatKubectlAge } from "../../../core/time/duration.ts";
-import { shortImage } from "../../../kubernetes/images.ts";
+import { imagesOf, maxExplained, podTable, problemParts } from "./status-problems.ts";
 import type { Completed } from "./status-unwatched.ts";
 
 export interface ClusterStatus extends Partial<Omit<Completed, "overview">> {
@@ -19,9 +29,7 @@ export interface ClusterStatus extends Partial<Omit<Completed, "overview">> {
 
 /** Healthy workloads beyond this many rows are only counted. Unhealthy ones are always listed. */
 const listedWhenWell = 15;
-/** How many workloads get an explanation, and how many pods are listed. The rest are counted. */
-const maxExplained = 5;
-const listedPods = 10;
+const columns = ["WORKLOAD", "READY", "HEALTH", "IMAGES"];
 
 /**
  * Caches the rendered message by overview identity. Many people ask for the same within a second, and rendering is
@@ -29,13 +37,13 @@ const listedPods = 10;
  */
 const rendered = new WeakMap<Overview, { readonly of: readonly ClusterStatus[]; readonly message: Message }>();
 
-export function render(seen: readonly ClusterStatus[]): Message {
+export function render(seen: readonly ClusterStatus[], isForProgram = false): Message {
   const first = seen[0]?.overview ?? null;
-  if (first === null) return renderUncached(seen);
+  if (first === null || isForProgram) return renderUncached(seen, isForProgram);
   const kept = rendered.get(first);
   if (kept !== undefined && kept.of.length === seen.length && kept.of.every((one, at) => isSame(one, seen[at])))
     return kept.message;
-  const made = renderUncached(seen);
+  const made = renderUncached(seen, false);
   rendered.set(first, { of: seen, message: made });
   return made;
 }
@@ -52,10 +60,33 @@ function isSame(one: ClusterStatus, other: ClusterStatus | undefined): boolean {
   );
 }
 
-function renderUncached(seen: readonly ClusterStatus[]): Message {
-  const parts = seen.flatMap((one) => (one.overview === null ? unknown(one) : known(one, one.overview)));
+function renderUncached(seen: readonly ClusterStatus[], isForProgram: boolean): Message {
+  const isCalm = (one: ClusterStatus): number => Number(one.overview !== null && !hasProblems(one, one.overview));
+  const worstFirst = seen.length === 1 ? seen : seen.toSorted((a, b) => isCalm(a) - isCalm(b));
+  const parts = worstFirst.flatMap((one) =>
+    one.overview === null ? unknown(one) : known(one, one.overview, isForProgram),
+  );
   const troubled = seen.flatMap((one) => [...unwell(one.overview), ...(one.failed ?? [])]);
-  return message(summaryOf(seen, troubled), parts);
+  const pods = podsOf(seen);
+  return { ...message(summaryOf(seen, troubled), parts), ...(pods && { pods }) };
+}
+
+/** Pods of a healthy rollout may be in these states for minutes. */
+const passingReasons = ["Pending", "ContainerCreating", "PodInitializing", "NotReady", "Terminating"];
+const slowStartMs = 3 * 60_000;
+
+function podsOf([one]: readonly ClusterStatus[]): PodsSeen | undefined {
+  if (one?.scope.kind !== "workload" || one.overview?.live !== true || one.overview.isPartial) return undefined;
+  const [row] = one.overview.workloads;
+  if (row === undefined) return undefined;
+  const { ready, desired, health } = row;
+  const { troubled } = one.overview;
+  const isSlow = (pod: UnhealthyPod) => passingReasons.includes(pod.reason) && pod.sinceMs < slowStartMs;
+  // Beside a healthy workload, a pod in trouble is one that has ended and is left over.
+  const reason = health === "healthy" ? null : (troubled.find((pod) => !isSlow(pod))?.reason ?? null);
+  if (ready === 0 || health === "stuck" || reason !== null) return { ready, desired, reason, state: "failing" };
+  const isReady = health === "healthy" || (health === "paused" && ready >= desired);
+  return { ready, desired, reason, state: isReady ? "ready" : "changing" };
 }
 
 /** Never reports unknown or outdated state as healthy. */
@@ -83,10 +114,10 @@ function summaryOf(seen: readonly ClusterStatus[], troubled: readonly Pick<Workl
 }
 
 function unwell(overview: Overview | null): readonly WorkloadRow[] {
-  return overview === null
-    ? []
-    : overview.workloads.filter((row) => row.health !== "healthy" && row.health !== "scaled-to-zero");
+  return overview === null ? [] : overview.workloads.filter((row) => !isWell(row));
 }
+
+const isWell = ({ health }: WorkloadRow): boolean => health === "healthy" || health === "scaled-to-zero";
 
 /** Pods in trouble that neither the row of a workload nor the result of a Job or Spark run speaks for. */
 const strayPods = (overview: Overview | null): readonly UnhealthyPod[] =>
@@ -94,13 +125,12 @@ const strayPods = (overview: Overview | null): readonly UnhealthyPod[] =>
     ({ workload }) => !/^(?:Deployment|StatefulSet|DaemonSet|Rollout|Job|SparkApplication|Pod)\//.test(workload),
   );
 
-function isGreen({ scope, failed = [], unread = [] }: ClusterStatus, overview: Overview): boolean {
-  const { live, isPartial, nodes, pods, troubled } = overview;
+function hasProblems({ scope, failed = [] }: ClusterStatus, overview: Overview, bad = unwell(overview)): boolean {
+  const { nodes, pods, troubled } = overview;
   const isNodeDown = scope.kind === "cluster" && nodes !== null && nodes.ready < nodes.total;
   // A pod that has ended may be left over. One that can't start or keeps crashing is trouble now.
-  const problems =
-    unwell(overview).length + failed.length + strayPods(overview).length + Math.max(0, troubled.length - pods.failed);
-  return live && !isPartial && !isNodeDown && unread.length + problems === 0;
+  const problems = bad.length + failed.length + strayPods(overview).length + Math.max(0, troubled.length - pods.failed);
+  return isNodeDown || problems > 0;
 }
 
 function unknown(one: ClusterStatus): readonly Part[] {
@@ -121,90 +151,88 @@ function unknown(one: ClusterStatus): readonly Part[] {
   ];
 }
 
-function known(one: ClusterStatus, overview: Overview): readonly Part[] {
+function known(one: ClusterStatus, overview: Overview, isForProgram: boolean): readonly Part[] {
+  const { cluster, scope, failed = [], unread = [], notes = [] } = one;
   const bad = unwell(overview);
-  const well = overview.workloads.filter((row) => !bad.includes(row));
-  const listed =
-    one.scope.kind === "workload"
-      ? overview.workloads
-      : [...bad, ...well.slice(0, Math.max(0, listedWhenWell - bad.length))];
-  const left = overview.workloads.length - listed.length;
-  const { pods, nodes } = overview;
-  const [only] = one.scope.kind === "workload" ? listed : [];
-  const parts: Part[] = [
-    {
-      kind: "heading",
-      icon: isGreen(one, overview) ? "ok" : "warn",
-      text: `${titleOf(one)}${environmentOf(one)}`,
-    },
+  const isUnwell = hasProblems(one, overview, bad);
+  const isGreen = overview.live && !overview.isPartial && unread.length === 0 && !isUnwell;
+  const [only] = scope.kind === "workload" ? overview.workloads : [];
+  const small = (text: Text): Piece => ({ kind: "small", text });
+  const { total } = overview.pods;
+  return [
+    { kind: "heading", icon: isGreen ? "ok" : "warn", text: `${titleOf(one)}${environmentOf(one)}` },
     ...staleWarningParts(one, overview),
-    {
-      kind: "text",
-      text: [
-        ...(only === undefined ? [] : [bold(only.health), ` · ${imagesOf(only)} · `]),
-        overview.isPartial && pods.total === 0
-          ? "No pods that you may list"
-          : `${pods.ready} of ${pods.total} pods ready`,
-        only === undefined ? "" : ` for ${only.desired} wanted`,
-        pods.pending > 0 ? `, ${pods.pending} pending` : "",
-        pods.failed > 0 ? `, ${pods.failed} failed` : "",
-        one.scope.kind === "cluster" && nodes !== null ? `; ${nodes.ready} of ${nodes.total} nodes ready` : "",
-      ],
-    },
+    { kind: "text", text: countsOf(scope, overview, only) },
+    ...(isForProgram ? programTable(scope, overview, bad) : []),
+    ...(isUnwell || overview.troubled.length > 0
+      ? problemParts({ cluster, scope, bad, failed, pods: overview.troubled, isUnwell })
+      : []),
+    ...(only === undefined && !isForProgram ? otherWorkloads(one, overview.workloads, { bad, isUnwell }) : []),
+    ...(only === undefined || total === 0 || total === only.desired
+      ? []
+      : [small([`${counted(total, "pod exists", "pods exist")} now.`])]),
+    ...(unread.length > 0 ? [small([`Not read, or not all of them: ${unread.join(", ")}.`])] : []),
+    ...notes.slice(0, maxExplained).map((note) => small([note])),
+    ...(overview.isPartial ? [small(["Shown and counted: only what you may list on this cluster."])] : []),
+    ...(overview.live ? [small(["As of ", time(overview.asOf)])] : []),
   ];
-  if (listed.length > 0 && only === undefined)
-    parts.push({
-      kind: "table",
-      columns: ["WORKLOAD", "READY", "HEALTH", "IMAGES"],
-      rows: listed.map((row) => rowOf(row, one.scope.kind)),
-    });
-  if (left > 0)
-    parts.push({ kind: "small", text: [`and ${counted(left, "healthy one")}. To see them, name a namespace.`] });
-  for (const row of bad.slice(0, maxExplained))
-    parts.push({
-      kind: "text",
-      icon: "warn",
-      text: [...(only === undefined ? [code(`${row.object.namespace}/${row.object.name}`), " "] : []), row.says],
-    });
-  if (bad.length > maxExplained)
-    parts.push({
-      kind: "small",
-      text: [`and ${bad.length - maxExplained} more unhealthy ones. To see why, name one.`],
-    });
-  parts.push(...failedRuns(one));
-  for (const note of (one.notes ?? []).slice(0, maxExplained)) parts.push({ kind: "small", text: [note] });
-  parts.push(...troubledPods(overview, only === undefined));
-  if (overview.troubled.length > listedPods)
-    parts.push({ kind: "small", text: [`and ${overview.troubled.length - listedPods} more pods in trouble`] });
-  parts.push(...suggestions(bad, overview.troubled));
-  if (overview.isPartial)
-    parts.push({ kind: "small", text: ["Shown and counted: only what you may list on this cluster."] });
-  if (overview.live) parts.push({ kind: "small", text: ["As of ", time(overview.asOf)] });
-  return parts;
 }
 
-function failedRuns({ failed = [], unread = [] }: ClusterStatus): readonly Part[] {
-  const lines = failed.slice(0, maxExplained).map(
-    ({ object, says }): Part => ({
-      kind: "text",
-      icon: "warn",
-      text: [code(`${object.namespace}/${object.kind.singular}/${object.name}`), ` ${says}`],
-    }),
-  );
-  const small = [
-    ...(failed.length > maxExplained ? [`and ${failed.length - maxExplained} more that failed`] : []),
-    ...(unread.length > 0 ? [`Not read, or not all of them: ${unread.join(", ")}.`] : []),
-  ];
-  const buttons = failed.slice(0, 2).map(({ object }) => ({
-    action: "run-command" as const,
-    label: `Diagnose ${object.name}`.slice(0, 70),
-    value: `diagnose ${fullName(object)}`,
-  }));
+/** A workload's ready pods are counted against those that it wants, as kubectl does. */
+function countsOf(scope: OverviewScope, { pods, nodes, isPartial }: Overview, only: WorkloadRow | undefined): Text {
+  const wanted = only?.desired ?? pods.total;
+  const ready =
+    pods.ready > wanted
+      ? `${counted(pods.ready, "pod")} ready, ${wanted} wanted`
+      : `${pods.ready} of ${counted(wanted, "pod")} ready`;
+  const unlisted = only === undefined ? "" : `${only.ready} of ${wanted} ready. `;
   return [
-    ...lines,
-    ...small.map((text): Part => ({ kind: "small", text: [text] })),
-    ...(buttons.length === 0 ? [] : [{ kind: "buttons" as const, buttons }]),
+    ...(only === undefined ? [] : [bold(only.health), ` · ${imagesOf(only)} · `]),
+    isPartial && pods.total === 0 ? `${unlisted}No pods that you may list` : ready,
+    pods.pending > 0 ? `, ${pods.pending} pending` : "",
+    pods.failed > 0 ? `, ${pods.failed} failed` : "",
+    scope.kind === "cluster" && nodes !== null ? `; ${nodes.ready} of ${counted(nodes.total, "node")} ready` : "",
   ];
+}
+
+/** The workloads that have no line of their own. Beside a problem, healthy ones are folded away. */
+function otherWorkloads(
+  one: ClusterStatus,
+  all: readonly WorkloadRow[],
+  { bad, isUnwell }: { readonly bad: readonly WorkloadRow[]; readonly isUnwell: boolean },
+): readonly Piece[] {
+  const { kind } = one.scope;
+  const moreBad = bad.slice(maxExplained);
+  const well = bad.length === 0 ? all : all.filter(isWell);
+  const listed = well.slice(0, Math.max(0, listedWhenWell - moreBad.length));
+  const rows = [...moreBad, ...listed].map((row) => rowOf(row, kind));
+  // Only unhealthy workloads make the table long enough for pages.
+  const caption = rows.length > listedWhenWell ? { caption: `Workloads of ${titleOf(one)}` } : {};
+  const parts: Piece[] = [];
+  if (moreBad.length > 0)
+    parts.push({
+      kind: "small",
+      text: [`and ${counted(moreBad.length, "more unhealthy workload")}. To see why, name one.`],
+    });
+  if (rows.length > 0) parts.push(phoneTable({ ...caption, columns, rows }, { verdict: ["HEALTH"] }));
+  parts.push(...moreHealthy(well.length - listed.length, kind));
+  if (!isUnwell || moreBad.length > 0) return parts;
+  const isAllHealthy = well.every((row) => row.health === "healthy");
+  return folded(counted(well.length, isAllHealthy ? "healthy workload" : "other workload"), parts);
+}
+
+/** One table for programs: of the workloads, the unhealthy ones first, or of one workload's pods in trouble. */
+function programTable({ kind }: OverviewScope, overview: Overview, bad: readonly WorkloadRow[]): readonly Piece[] {
+  if (kind === "workload") return podTable(overview.troubled);
+  const listed = [...bad, ...overview.workloads.filter(isWell).slice(0, Math.max(0, listedWhenWell - bad.length))];
+  if (listed.length === 0) return [];
+  const rows = listed.map((row) => rowOf(row, kind));
+  return [{ kind: "table", columns, rows }, ...moreHealthy(overview.workloads.length - listed.length, kind)];
+}
+
+function moreHealthy(count: number, scope: OverviewScope["kind"]): readonly Piece[] {
+  const toSee = scope === "cluster" ? "To see them, name a namespace." : "To see one, name it.";
+  return count === 0 ? [] : [{ kind: "small", text: [`and ${counted(count, "more healthy workload")}. ${toSee}`] }];
 }
 
 /** Warns that the data is out of date. It goes before anything that could look current. */
@@ -212,44 +240,6 @@ function staleWarningParts({ cluster }: ClusterStatus, { live, asOf }: Overview)
   if (live) return [];
   const text = [bold("Out of date:"), ` ${cluster} is unreachable. This is from `, time(asOf), "."];
   return [{ kind: "text", icon: "warn", text }];
-}
-
-/** A Slack message holds one table. If there is one already, pods are shown as lines, which a phone can wrap. */
-function troubledPods({ troubled }: Overview, isBesideTable: boolean): readonly Part[] {
-  const shown = troubled.slice(0, listedPods);
-  if (shown.length === 0) return [];
-  if (isBesideTable)
-    return shown.map((pod) => ({
-      kind: "text",
-      text: [
-        code(`${pod.namespace}/${pod.name}`),
-        ` ${pod.reason}, ${counted(pod.restarts, "restart")}, for ${formatKubectlAge(pod.sinceMs)}`,
-      ],
-    }));
-  const rows = shown.map((pod) => [pod.name, pod.reason, String(pod.restarts), formatKubectlAge(pod.sinceMs)]);
-  return [{ kind: "table", columns: ["POD", "REASON", "RESTARTS", "SINCE"], rows }];
-}
-
-/** Offers the next steps for failing workloads as buttons. */
-function suggestions(bad: readonly WorkloadRow[], troubled: readonly UnhealthyPod[]): readonly Part[] {
-  const hasTrouble = ({ object }: WorkloadRow) =>
-    troubled.some((pod) => pod.namespace === object.namespace && pod.name.startsWith(`${object.name}-`));
-  const stuck = bad.filter((row) => row.health === "stuck" || row.health === "degraded" || hasTrouble(row)).slice(0, 2);
-  if (stuck.length === 0) return [];
-  const buttons = stuck.flatMap((row) => {
-    const { cluster, namespace, kind } = row.object;
-    const name = kind.kind === "Rollout" ? fullName(row.object) : `${cluster}:${namespace}/${row.object.name}`;
-    return [
-      { action: "run-command" as const, label: `Log of ${row.object.name}`.slice(0, 70), value: `logs ${name}` },
-      { action: "run-command" as const, label: `History of ${row.object.name}`.slice(0, 70), value: `history ${name}` },
-      {
-        action: "run-command" as const,
-        label: `Plan a rollback of ${row.object.name}`.slice(0, 70),
-        value: `rollback ${name} --dry-run`,
-      },
-    ];
-  });
-  return [{ kind: "buttons", buttons }];
 }
 
 /** Said only where the cluster's name does not say it. */
@@ -267,8 +257,6 @@ function titleOf(one: ClusterStatus): string {
       return `${one.cluster}:${one.scope.object.namespace}/${one.scope.object.name}`;
   }
 }
-
-const imagesOf = (row: WorkloadRow): string => row.images.map(shortImage).join(", ");
 
 /** Short, so that a phone shows readiness and health beside it: kubectl's short kinds, and no namespace in a namespace. */
 function rowOf(row: WorkloadRow, scope: OverviewScope["kind"]): readonly string[] {

@@ -84,6 +84,7 @@ const ended = ({ isIt, says, next, ...words }: FailureCause): Cause => ({
         const node = textAt(pods[0], "spec", "nodeName") || "its node";
         return {
           ...onWorkload(group),
+          ...(isShutdown(sign) && { mayBeRoutine: true }),
           says: `${pods.length === 1 ? "a pod was" : `${pods.length} pods were`} ${says(sign, node)}`,
           evidence: [{ says: sign.said, weight: 85 }],
           next: next?.(group) ?? [{ kind: "run", label: "Events", verb: "events", on: nameOf(workload) }],

@@ -98,6 +98,7 @@ const imageCause = ({ why, says, ...words }: ImageCause): Cause => ({
       return {
         ...onWorkload(group),
         ...(secret === null ? {} : { object: secret.object }),
+        ...(["unreachable", "limited"].includes(why) && { origin: `registry ${registryOf(image)}` }),
         says: says(why === "invalid" ? brief(image, 160) : repositoryAndTag(image), name, said),
         evidence: [
           { says: said || `Its pods wait for the image ${image}.`, weight: 85 },

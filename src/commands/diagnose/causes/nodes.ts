@@ -6,7 +6,7 @@ import { minuteMs } from "../../../core/time/duration.ts";
 import type { Cause } from "../cause.ts";
 import { conditionOf, isTrue } from "../conditions.ts";
 import type { Next } from "../finding.ts";
-import { nameOf } from "../named.ts";
+import { type Named, nameOf } from "../named.ts";
 import { isCordoned } from "../node-rules.ts";
 import { earliest, momentAt } from "../times.ts";
 import type { World } from "../world.ts";
@@ -32,6 +32,14 @@ const isComingOrGoing = (world: World, node: KubeObject): boolean =>
     ["ToBeDeletedByClusterAutoscaler", "karpenter.sh/disrupted"].includes(textAt(taint, "key")),
   );
 
+/** The pods of DaemonSets stay on a drained node, and are the first on a new one. Others may wait for it. */
+function isRotated(world: World, node: KubeObject, harmed: readonly Named[]): boolean {
+  const isLeftOn = (pod: KubeObject | undefined): boolean =>
+    textAt(pod, "spec", "nodeName") !== "" &&
+    !["DaemonSet", "Node"].includes(textAt(pod, "metadata", "ownerReferences", 0, "kind"));
+  return isComingOrGoing(world, node) && !harmed.map(world.get).some(isLeftOn);
+}
+
 const conditionCause = ({ type, says, next, ...words }: NodeCause): Cause => ({
   ...words,
   layer: "node",
@@ -51,6 +59,7 @@ const conditionCause = ({ type, says, next, ...words }: NodeCause): Cause => ({
           object: nameOf(node),
           since,
           harmed: [nameOf(node), ...harmed],
+          ...(isRotated(world, node, harmed) && { mayBeRoutine: true }),
           says: says(name, status),
           evidence: [
             { says: textAt(condition, "message") || `${type} is ${status}.`, weight: 90 },

@@ -24,7 +24,7 @@ const late: Cause = {
       const progressing = progress(workload);
       if (progressing?.isFalse !== true || progressing.reason !== "ProgressDeadlineExceeded") return [];
       const newest = newestSet(world, workload);
-      const release = newest === undefined ? null : releaseOf(world, newest, bornAt(newest));
+      const release = newest === undefined ? null : releaseOf(world, newest, "its begin");
       return [
         {
           object: nameOf(workload),
@@ -39,11 +39,6 @@ const late: Cause = {
         },
       ];
     }),
-};
-
-const bornAt = (set: KubeObject | undefined): number | null => {
-  const ms = Date.parse(textAt(set, "metadata", "creationTimestamp"));
-  return Number.isNaN(ms) ? null : ms;
 };
 
 const newestSet = (world: World, workload: KubeObject): KubeObject | undefined =>

@@ -97,6 +97,7 @@ function findingOf(world: World, barrier: Barrier, group: Group<Unscheduled>) {
   const asked = resourceIn(exclusion) === "" ? [] : requestOf(world, pod, resourceIn(exclusion));
   return {
     ...onWorkload(group),
+    ...(release === null && ["room", "cordon"].includes(obstacle) && { origin: `nodes ${group.sign.key.trim()}` }),
     says: `${formatPodCount(world, group)} can't get a node: ${what}${detail === "" ? "" : ` (${brief(detail, 240)})`}`,
     evidence: [
       { says: said, weight: barrier.weight },

@@ -1,7 +1,9 @@
 // Renders a diagnosis for a phone: what fails and since when, the causes with their fixes, then what is healthy.
 
+import { folded } from "../../../core/messages/folded.ts";
 import type { Button, Message, Part, Text } from "../../../core/messages/message.ts";
 import { bold, code, message, time } from "../../../core/messages/message.ts";
+import { counted } from "../../../core/text/plural.ts";
 import { formatDuration, minuteMs } from "../../../core/time/duration.ts";
 import { type Diagnosis, risksToShow } from "../diagnose.ts";
 import type { Next } from "../finding.ts";
@@ -13,8 +15,10 @@ import { checksOf, checksTitle } from "./tell-apart.ts";
 
 interface RenderOptions {
   readonly cluster: string;
-  /** Shows all evidence, with its weights. */
+  /** Shows all evidence. */
   readonly isWhole: boolean;
+  /** With `isWhole`: the weight follows each piece of evidence. */
+  readonly withWeights?: boolean;
 }
 
 /** How many causes are shown. Nobody reads more at night. */
@@ -76,9 +80,13 @@ function toTellApart(diagnosis: Diagnosis, { cluster }: RenderOptions): readonly
   ];
 }
 
-/** The headline says already what the cause is about. */
-const isNamed = (diagnosis: Diagnosis, { on }: Ranked): boolean =>
-  failingOf(diagnosis) !== null || (diagnosis.target !== null && keyOf(diagnosis.target) === keyOf(on));
+/** The headline and the cause's own sentence say already what it is about, and in which namespace. */
+function isNamed(diagnosis: Diagnosis, { on, says }: Ranked): boolean {
+  const { target } = diagnosis;
+  if (failingOf(diagnosis) !== null || (target !== null && keyOf(target) === keyOf(on))) return true;
+  const namespace = target?.kind === "Namespace" ? target.name : target?.namespace;
+  return says.includes(on.namespace === namespace ? on.name : shortName(on));
+}
 
 function well(diagnosis: Diagnosis, told: RenderOptions, what: string): Message {
   const { rollout, risks, target, state } = diagnosis;
@@ -105,10 +113,12 @@ function causeParts(
   index: number,
   { isTold, ...told }: RenderOptions & { readonly isTold: boolean },
 ): readonly Part[] {
-  const on = isTold || cause.says.includes(cause.on.name) ? [] : [bold(shortName(cause.on)), ": "];
+  const on = isTold ? [] : [bold(shortName(cause.on)), ": "];
   const says: Text = [`${index + 1}. `, ...on, on.length === 0 ? upper(cause.says) : cause.says];
   const evidence = told.isWhole
-    ? cause.evidence.map(({ says: one, weight }) => `${one} (${weight})`)
+    ? cause.evidence
+        .toSorted((a, b) => b.weight - a.weight)
+        .map((one) => (told.withWeights ? `${one.says} (${one.weight})` : one.says))
     : cause.evidence
         .filter((one) => one.isSaid !== true)
         .map((one) => one.says)
@@ -124,7 +134,7 @@ function causeParts(
   ];
 }
 
-function nextStepParts({ next }: Ranked, cluster: string): readonly Part[] {
+export function nextStepParts({ next }: Ranked, cluster: string): readonly Part[] {
   const buttons = next.flatMap((one) => buttonOf(one, cluster));
   return [
     ...next.flatMap((one): readonly Part[] =>
@@ -153,7 +163,12 @@ function others(diagnosis: Diagnosis, { isWhole, cluster }: RenderOptions): read
       { kind: "small", text: [`Worth a look: ${risk.says}.`] },
       ...nextStepParts(risk, cluster),
     ]),
-    ...unread.map((one): Part => ({ kind: "small", text: [one] })),
+    // Without a cause, what was not read may hold it.
+    ...folded(
+      "What was not read",
+      unread.map((one) => ({ kind: "small", text: [one] })),
+      unread.length > 1 && diagnosis.state === "failing",
+    ),
   ];
 }
 
@@ -171,8 +186,7 @@ const countedKinds: readonly (readonly [string, readonly string[]])[] = [
 function lookedAt({ lookedAt: counts, target }: Diagnosis): string {
   const words = countedKinds.flatMap(([word, kinds]) => {
     const count = kinds.reduce((sum, kind) => sum + (counts[kind] ?? 0), 0);
-    const plural = word.endsWith("s") ? `${word}es` : `${word}s`;
-    return count === 0 ? [] : [`${count} ${count === 1 ? word : plural}`];
+    return count === 0 ? [] : [counted(count, word)];
   });
   if (target !== null && !isFactKind(target.kind)) return ["its status", ...words].join(", ");
   return words.length === 0 ? "what runs there, which is nothing" : words.join(", ");

@@ -1,4 +1,5 @@
 // Renders the answer of `rollouts`, starting with the Rollouts that need attention.
+import { gapParts } from "../../../changes/render/gaps.ts";
 import { mapAt } from "../../../core/json/json.ts";
 import { type KubeObject, typedName } from "../../../core/kube/kube.ts";
 import { type Button, bold, type Message, message, type Part, type Piece } from "../../../core/messages/message.ts";
@@ -42,8 +43,7 @@ export function render({ items, gaps }: Found): Message {
     ([word, some]) => `${some.length} ${word}`,
   );
   const summary = `Rollouts${gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ") || "none found"}`;
-  const parts: Part[] = [{ kind: "heading", text: summary }];
-  if (gaps.length > 0) parts.push({ kind: "small", text: [`Not read: ${gaps.join(" ")}`] });
+  const parts: Part[] = [{ kind: "heading", text: summary }, ...gapParts(gaps)];
   const [first] = all;
   if (first === undefined)
     return message(summary, [
@@ -81,7 +81,7 @@ function rowOf({ ref, object }: Live, state: RolloutState): readonly Piece[] {
       icon: icons[word],
       text: [bold(`${ref.namespace}/${ref.name} on ${ref.cluster}`), lines.join("\n")],
     },
-    { kind: "progress", done: state.weight, total: 100, label: formatRolloutState(state) },
+    { kind: "small", text: [formatRolloutState(state)] },
     ...(buttons.length === 0 ? [] : [{ kind: "buttons", buttons } as const]),
   ];
 }

@@ -1,4 +1,5 @@
 // Finds the pods that use one Secret, and renders its source and which pods may still have its old value.
+import { gapParts } from "../../../changes/render/gaps.ts";
 import { textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import { code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
@@ -9,7 +10,7 @@ import { isSynced } from "../../../kubernetes/external-secrets.ts";
 import { listReadable } from "../../../kubernetes/live/in-clusters.ts";
 import { titleOf } from "../../checks/findings/fixes.ts";
 import { formatSyncState, isFailing, type SecretInfo } from "./stored.ts";
-import { gapParts, type Survey, survey } from "./survey.ts";
+import { type Survey, survey } from "./survey.ts";
 import { type SecretUse, useBy } from "./users.ts";
 
 export interface SecretUser {

@@ -1,5 +1,4 @@
 // Runs a read of Secrets or certificates in each cluster of a target, and reports what could not be read.
-import type { Part } from "../../../core/messages/message.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { clusterIn, type Target } from "../../../core/verbs/params.ts";
@@ -31,9 +30,6 @@ export async function survey<T>(
   );
   return { items: all.flatMap(({ items }) => items), gaps: [...new Set(all.flatMap(({ gaps }) => gaps))] };
 }
-
-export const gapParts = (gaps: readonly string[]): readonly Part[] =>
-  gaps.map((gap) => ({ kind: "small", text: [`Not read: ${gap}`] }));
 
 export function headline(what: string, { items, gaps }: Survey<unknown>, troubled: number): string {
   const trouble = troubled === 0 ? "" : `, ${troubled} ${troubled === 1 ? "needs" : "need"} attention`;

@@ -1,6 +1,7 @@
 // Renders an answer or a refusal as lines of marked data for a model, redacted as for Slack.
 import { mapMessage } from "../../../core/messages/map-message.ts";
 import type { Button, Icon, Message, Part, Piece } from "../../../core/messages/message.ts";
+import { allButtons } from "../../../core/messages/pieces.ts";
 import { plainText } from "../../../core/messages/plain-text.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
@@ -48,11 +49,24 @@ function pieceLines(piece: Piece): readonly string[] {
       return dataLines(`${piece.by}: “${piece.text}”`);
     case "table":
       // Tabs take fewer tokens than aligned columns, and a cell's own tab is an escape.
-      return [piece.columns, ...piece.rows].flatMap((row) => dataLines(row.map(visible).join("\t")));
+      return [piece.columns, ...piece.rows]
+        .map((row) => piece.programOrder?.map((at) => row[at] ?? "") ?? row)
+        .flatMap((row) => dataLines(row.map(visible).join("\t")));
+    case "details":
+      return piece.parts.length === 0 ? [] : [...dataLines(`${piece.title}:`), ...piece.parts.flatMap(pieceLines)];
+    case "steps":
+      return [
+        ...dataLines(piece.title),
+        ...piece.steps.flatMap(({ label, status, detail = [] }) =>
+          dataLines(`[${status}] ${label}${detail.length === 0 ? "" : `: ${plainText(detail)}`}`),
+        ),
+      ];
     case "progress":
       return dataLines(`${piece.label} (${piece.done} of ${piece.total})`);
     case "buttons":
-      return piece.buttons.filter(isCommand).map(({ label, value }) => suggestedLine(label, value));
+      return allButtons(piece)
+        .filter(isCommand)
+        .map(({ label, value }) => suggestedLine(label, value));
     case "menu":
       return piece.choices.map(({ label, command }) => suggestedLine(label, command));
     case "line":

@@ -54,7 +54,7 @@ export function alertNews(
 function joinedMessage(fresh: ReadonlyMap<string, FiredAlert>): readonly Message[] {
   const [one, second] = fresh.values();
   if (one === undefined) return [];
-  if (second === undefined) return [alertMessage(one, null)];
+  if (second === undefined) return [alertMessage(one)];
   return [notice("warn", [`${fresh.size} more alerts began to fire: ${firstOf([...fresh.keys()])}.`])];
 }
 

@@ -2,7 +2,7 @@
 
 import { alertTitle, isHeartbeat } from "../../../core/alerts/fired-alert.ts";
 import { formatAlertObject } from "../../../core/alerts/subject.ts";
-import type { Attachment, Message, Text } from "../../../core/messages/message.ts";
+import type { Message, Text } from "../../../core/messages/message.ts";
 import { bold, code, message, time } from "../../../core/messages/message.ts";
 import { notice } from "../../../core/messages/notice.ts";
 import type { Picture } from "../../../core/messages/picture.ts";
@@ -10,8 +10,6 @@ import type { Bookmark } from "../../../core/ports/incident-channels.ts";
 import type { FiredAlert } from "../../../core/records/alert.ts";
 import type { Incident, IncidentsConfig, Severity, SeveritySource } from "../../../core/records/incident.ts";
 import { isOngoing, severities } from "../../../core/records/incident.ts";
-import type { Refusal } from "../../../core/refusal.ts";
-import { isRefusal } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { plural } from "../../../core/text/plural.ts";
 import { maxIncidentTitleLength } from "./open.ts";
@@ -151,27 +149,12 @@ export function plottedOf(rule: string): { readonly query: string; readonly boun
   return { query: rule.slice(0, found.index).trim(), bounds: [{ value: Number(found[1]), says: "threshold" }] };
 }
 
-function plotsOf({ attachments }: Message, { name, query }: FiredAlert): readonly Attachment[] {
-  const [title, { bounds }] = [`Alert ${name}`, plottedOf(query ?? "")];
-  return attachments.flatMap((file) =>
-    file.picture === undefined ? [] : [{ ...file, title, picture: { ...file.picture, title, bounds } }],
-  );
-}
-
-export function alertMessage(alert: FiredAlert, plot: Message | Refusal | null): Message {
+export function alertMessage(alert: FiredAlert): Message {
   const links = linksOf(alert).flatMap(({ title, url }): Text => [" · ", { kind: "link", url, text: title }]);
   const says = `${alertObjects([alert])}${alert.summary === "" ? "" : `: ${alert.summary}`}`;
-  return message(
-    `Alert ${alert.name}${says}`,
-    [
-      { kind: "text", icon: "warn", text: [bold(`Alert ${alert.name}`), says] },
-      ...(alert.description === undefined ? [] : [{ kind: "text", text: [alert.description] } as const]),
-      { kind: "small", text: ["Since ", time(alert.since), ...links] },
-      ...(isRefusal(plot) ? [{ kind: "small", text: [`No plot: ${plot.message}`] } as const] : []),
-      ...(plot === null || isRefusal(plot)
-        ? []
-        : plot.parts.filter((part) => part.kind === "text" && part.icon === "warn")),
-    ],
-    plot === null || isRefusal(plot) ? [] : plotsOf(plot, alert),
-  );
+  return message(`Alert ${alert.name}${says}`, [
+    { kind: "text", icon: "warn", text: [bold(`Alert ${alert.name}`), says] },
+    ...(alert.description === undefined ? [] : [{ kind: "text", text: [alert.description] } as const]),
+    { kind: "small", text: ["Since ", time(alert.since), ...links] },
+  ]);
 }

@@ -6,6 +6,7 @@ import { bold, message } from "../../../core/messages/message.ts";
 import { buttonRow } from "../../../core/messages/notice.ts";
 import type { PersonRef } from "../../../core/person.ts";
 import type { ChecklistItem, Incident } from "../../../core/records/incident.ts";
+import { isOngoing } from "../../../core/records/incident.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { escapedText, orCommands } from "../../../core/verbs/command-text.ts";
@@ -55,7 +56,9 @@ export function tickedByHand(incident: Incident, number: number, by: PersonRef):
   };
 }
 
-export function checklistMessage(id: string, { name, items }: NonNullable<Incident["checklist"]>): Message {
+export function checklistMessage(incident: Incident, { name, items }: NonNullable<Incident["checklist"]>): Message {
+  const { id } = incident;
+  const open = items.filter(({ tickedBy }) => tickedBy === undefined).map(({ title }) => title);
   const done = items.filter(({ tickedBy }) => tickedBy !== undefined);
   const buttons = items.flatMap(({ title, command, tickedBy }, index) =>
     tickedBy === undefined ? [commandButton(title, escapedText(command ?? `incident tick ${id} ${index + 1}`))] : [],
@@ -64,6 +67,8 @@ export function checklistMessage(id: string, { name, items }: NonNullable<Incide
   return message(heading, [
     { kind: "text", text: [bold(heading)] },
     ...done.map(({ title, tickedBy }): Part => ({ kind: "text", icon: "ok", text: [`${title} (${tickedBy})`] })),
-    ...buttonRow(buttons),
+    ...(isOngoing(incident) || open.length === 0
+      ? buttonRow(buttons)
+      : [{ kind: "small", text: [`Not checked: ${open.join(" · ")}`] } as const]),
   ]);
 }

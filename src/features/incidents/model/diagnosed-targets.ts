@@ -8,7 +8,7 @@ import { subjectOf } from "./alerts.ts";
 import { namesIn } from "./open.ts";
 
 /** False once somebody has named another service. */
-const isOfOwnAlert = ({ alert, service }: Incident): boolean =>
+export const isOfOwnAlert = ({ alert, service }: Incident): boolean =>
   alert !== null && isDeepStrictEqual(subjectOf(alert).service, service);
 
 export function incidentObject(incident: Incident): AlertObject | null {

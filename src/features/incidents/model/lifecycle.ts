@@ -45,7 +45,9 @@ export function actOn(incident: Incident, act: IncidentAct, occasion: IncidentAc
         readAs: by.userId,
         severityBy: { kind: "proposed" },
         cause: null,
+        diagnosed: { key: "", hasPlot: false, releases: [] },
         impact: null,
+        measured: undefined,
       };
       const text = `${by.name} set the service to ${serviceText(act.service)}.`;
       return {
@@ -129,7 +131,7 @@ function withRole(
 
 function resolved(incident: Incident, words: string, { by, now, config }: IncidentActionContext): IncidentStep {
   const next: Incident = { ...incident, state: "resolved", endedAt: now, changedAt: now };
-  const text = withComment(`${by.name} resolved it after ${lengthText(now - incident.openedAt)}`, words);
+  const text = withComment(`${by.name} resolved it after ${lengthText(now - incident.startedAt)}`, words);
   const said = notice("ok", [text], [updateButton(next)]);
   const { firing } = incident.alerts;
   const more: Text = [
@@ -164,6 +166,8 @@ function reopened(incident: Incident, words: string, { by, now }: IncidentAction
     roles: {},
     severityBy: { kind: "proposed" },
     latest: null,
+    measured: undefined,
+    calls: [],
     escalation: { steps: 0, at: now },
     remindedAt: null,
     readAs: by.userId,

@@ -28,8 +28,13 @@ export function incidentChannelSpan({ id, room }: Incident): Span {
   return room.channelId === null ? id : { kind: "channel", channelId: room.channelId };
 }
 
-export function headline({ isDrill, severity, title, state }: Incident): string {
-  return `${isDrill ? "Drill: " : ""}${severity} ${title}${state === "open" ? "" : ` (${state})`}`;
+export const looksRecovered = ({ measured }: Incident): boolean => (measured?.recoveredAt ?? null) !== null;
+
+/** A title may quote an alert's figure, so it says when that is past. */
+export function headline(incident: Incident): string {
+  const { isDrill, severity, title, state } = incident;
+  const standing = state !== "open" ? ` (${state})` : looksRecovered(incident) ? " (looks recovered)" : "";
+  return `${isDrill ? "Drill: " : ""}${severity} ${title}${standing}`;
 }
 
 export function incidentIcon({ state, severity }: Incident): Icon {

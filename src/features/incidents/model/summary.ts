@@ -1,5 +1,6 @@
 // Renders an incident's pinned summary, announcement, catch-up message and draft update.
 
+import { reviewButton } from "../../../changes/render/review.ts";
 import type { Button, Message, Part, Text } from "../../../core/messages/message.ts";
 import { bold, message, time } from "../../../core/messages/message.ts";
 import { buttonRow, notice } from "../../../core/messages/notice.ts";
@@ -9,6 +10,7 @@ import { oneLine } from "../../../core/text/one-line.ts";
 import { firstOf } from "./alerts.ts";
 import { drillParts } from "./drill-messages.ts";
 import { updateDue } from "./due.ts";
+import { impactText, pastText } from "./impact/text.ts";
 import {
   commandButton,
   entryText,
@@ -19,6 +21,7 @@ import {
   leadButton,
   leadName,
   lengthText,
+  looksRecovered,
   updateButton,
   zonedText,
 } from "./message-parts.ts";
@@ -30,7 +33,7 @@ const line = (label: string, text: Text | string | null): readonly Part[] =>
 
 /** It shows no relative time such as "6 min ago", which would be wrong a minute later. */
 export function summaryMessage(incident: Incident, config: IncidentsConfig): Message {
-  const { id, roles, startedAt, endedAt, alerts, toldAlerts = [] } = incident;
+  const { id, roles, startedAt, endedAt, alerts, latest, toldAlerts = [] } = incident;
   const others = (["communications", "scribe"] as const).flatMap((role) =>
     roles[role] === undefined ? [] : [` · ${role}: ${roles[role].name}`],
   );
@@ -40,7 +43,7 @@ export function summaryMessage(incident: Incident, config: IncidentsConfig): Mes
       icon: incidentIcon(incident),
       text: [
         bold(headline(incident)),
-        " since ",
+        endedAt === null ? " since " : " from ",
         time(startedAt),
         endedAt === null ? "" : `, for ${lengthText(endedAt - startedAt)}`,
       ],
@@ -48,6 +51,7 @@ export function summaryMessage(incident: Incident, config: IncidentsConfig): Mes
     ...drillParts(incident),
     ...line("Lead", [roles.lead?.name ?? (isOngoing(incident) ? "nobody yet. Who leads?" : "nobody"), ...others]),
     ...findings(incident),
+    ...buttonRow(latest?.version === undefined ? [] : [reviewButton({ id: latest.request, version: latest.version })]),
     ...line(
       "Alerts",
       alerts.all === 0
@@ -63,17 +67,38 @@ export function summaryMessage(incident: Incident, config: IncidentsConfig): Mes
   ]);
 }
 
-/** The impact is measured once, at the diagnosis. */
+/** Whether the symptoms that the diagnosis found are past. */
 const hasRecovered = ({ state, alerts, truncatedGroups = [] }: Incident): boolean =>
   state !== "open" || (alerts.all > 0 && alerts.firing === 0 && truncatedGroups.length === 0);
 
-function findings(incident: Incident): readonly Part[] {
-  const { impact, cause, latest } = incident;
-  const review: Text = latest?.reviewAt ? [" ", { kind: "link", url: latest.reviewAt, text: "Review" }] : [];
+const withoutFigures = (text: string): string => text.toLowerCase().replaceAll(/[\d.\s]/g, "");
+
+/** “31% of requests fail” in the title says what “31.1 % of requests fail” would say below it. */
+function isInTitle(title: string, impact: string | null): boolean {
+  if (impact === null || !withoutFigures(title).includes(withoutFigures(impact))) return false;
+  const figures = (text: string) => (text.match(/\d+(?:\.\d+)?/g) ?? []).map(Number);
+  return figures(impact).every((one) => figures(title).some((other) => Math.abs(one - other) <= one / 10));
+}
+
+function impactLines(incident: Incident): readonly Part[] {
+  const { title, impact, measured } = incident;
+  const shown = (label: string, text: string | null) => line(label, isInTitle(title, text) ? null : text);
+  if (measured === undefined) return shown(hasRecovered(incident) ? "Earlier impact" : "Impact", impact);
+  // Nothing is measured after the end.
+  if (!isOngoing(incident)) return shown("Earlier impact", pastText(measured) ?? impact);
   return [
-    ...line(hasRecovered(incident) ? "Earlier impact" : "Impact", impact),
+    ...shown("Impact", impactText(measured)),
+    ...(measured.metric === null ? shown("Earlier impact", impact) : []),
+  ];
+}
+
+function findings(incident: Incident): readonly Part[] {
+  const { cause, latest } = incident;
+  const review: Text = latest?.reviewAt ? [" ", { kind: "link", url: latest.reviewAt, text: "Its card" }] : [];
+  return [
+    ...impactLines(incident),
     ...line("Likely cause", cause),
-    ...line("Now", latest === null ? null : [latest.says, ...review]),
+    ...line(isOngoing(incident) ? "Now" : "Last request", latest === null ? null : [latest.says, ...review]),
   ];
 }
 
@@ -131,10 +156,20 @@ export function announcement(incident: Incident): Message {
 
 /** What on-call gets. `text` says who is called, and why. */
 export function callMessage(incident: Incident, text: string): Message {
+  const { room, roles, mergedInto } = incident;
+  // Without a channel of its own, a public incident goes on where it was announced.
+  const channelId = room.channelId ?? (room.fallback === incident.announcedIn ? room.fallback : null);
+  const needsLead = isOngoing(incident) && roles.lead === undefined;
+  const state = mergedInto === null ? `Lead: ${leadName(incident)}` : `Merged into ${mergedInto}`;
   const call = notice(
     incidentIcon(incident),
-    [bold(headline(incident)), " · ", incidentChannelSpan(incident), ` · ${text}`],
-    incident.roles.lead === undefined ? [leadButton(incident)] : [],
+    [
+      bold(headline(incident)),
+      " · ",
+      channelId === null ? incident.id : { kind: "channel", channelId },
+      ` · ${needsLead ? text : state}`,
+    ],
+    needsLead ? [leadButton(incident)] : [],
   );
   return { ...call, summary: `${headline(incident)} (${incident.id}). ${text}` };
 }
@@ -152,7 +187,7 @@ export function openWork(incident: Incident): readonly Part[] {
 }
 
 export function catchUp(incident: Incident, recent: readonly TimelineEntry[], now: number): Message {
-  const first = `You come in after ${lengthText(now - incident.openedAt)}: ${headline(incident)}`;
+  const first = `You come in after ${lengthText(now - incident.startedAt)}: ${headline(incident)}`;
   return message(first, [
     { kind: "text", icon: "info", text: [bold(first)] },
     ...line("Lead", incident.roles.lead?.name ?? "nobody yet"),
@@ -164,11 +199,26 @@ export function catchUp(incident: Incident, recent: readonly TimelineEntry[], no
 
 /** Stakeholders get no guess about the cause unless a person adds it. */
 export function updateDraft(incident: Incident, { timeZone }: IncidentsConfig): string {
-  const { state, latest, startedAt, endedAt } = incident;
-  const impact = hasRecovered(incident) ? null : incident.impact;
-  if (endedAt !== null)
-    return `This is resolved. It lasted ${lengthText(endedAt - startedAt)}, from ${zonedText(startedAt, timeZone)}.`;
+  const { state, latest, startedAt, endedAt, measured } = incident;
+  const began = zonedText(startedAt, timeZone);
+  if (endedAt !== null) {
+    const past = measured === undefined ? null : pastText(measured);
+    return `This is resolved. It lasted ${lengthText(endedAt - startedAt)}, from ${began}.${past === null ? "" : ` ${past}.`}`;
+  }
+  const impact = measured === undefined ? (hasRecovered(incident) ? null : incident.impact) : impactText(measured);
+  const figures = impact === null ? "" : ` ${looksRecovered(incident) ? "" : "Impact: "}${impact}.`;
   const doing = latest === null ? "" : ` ${latest.says}`;
-  if (state === "mitigated") return `This is mitigated, and we are watching it.${doing}`;
-  return `We are working on it. It began at ${zonedText(startedAt, timeZone)}.${impact === null ? "" : ` Impact: ${impact}.`}${doing}`;
+  if (state === "mitigated") return `This is mitigated, and we are watching it.${figures}${doing}`;
+  const first = looksRecovered(incident) ? "It looks recovered, and we are watching it." : "We are working on it.";
+  return `${first} It began at ${began}.${figures}${doing}`;
+}
+
+/** Tells those who got an update that the incident has ended or is open again, since that update says otherwise. */
+export function stateUpdate(incident: Incident): Message {
+  const { id, startedAt, endedAt, mergedInto } = incident;
+  const ended = `It is resolved after ${lengthText((endedAt ?? startedAt) - startedAt)}.`;
+  const says = endedAt === null ? "It is open again." : mergedInto === null ? ended : `It goes on in ${mergedInto}.`;
+  const icon = mergedInto === null ? incidentIcon(incident) : "info";
+  const said = notice(icon, [bold(headline(incident)), " · ", incidentChannelSpan(incident), ` · ${says}`]);
+  return { ...said, summary: `${id}: ${headline(incident)}. ${says}` };
 }

@@ -6,6 +6,7 @@ import type { Job } from "../../../core/ports/stored-jobs.ts";
 import type { Incident, IncidentsConfig } from "../../../core/records/incident.ts";
 import { channelOf, isOngoing, serviceText } from "../../../core/records/incident.ts";
 import { escalationDue, reminderDue } from "./due.ts";
+import { metricCandidates } from "./impact/metric.ts";
 import { topicOf } from "./message-parts.ts";
 import type { IncidentActionContext } from "./step.ts";
 
@@ -16,6 +17,8 @@ export type IncidentTask =
   | "pin"
   | "diagnose"
   | "alert"
+  | "plot"
+  | "measure"
   | "escalate"
   | "roles"
   | "remind"
@@ -41,6 +44,12 @@ function needsOf(incident: Incident, config: IncidentsConfig): Readonly<Record<I
     pin: when(hasChannel),
     diagnose: when(canPost, evidenceKey(incident)),
     alert: when(canPost, `${evidenceKey(incident)} ${incident.alerts.all > 0}`),
+    plot: when(canPost && lacksPlot(incident) && incident.alert !== null, evidenceKey(incident)),
+    // It repeats by itself. A change or the end of the alerts only brings its next look forward.
+    measure: when(
+      isMeasurable(incident),
+      `${evidenceKey(incident)} ${incident.changedAt} ${incident.alerts.firing > 0}`,
+    ),
     escalate: at(escalationDue(incident, config), String(incident.escalation.steps)),
     // Due whenever the people with a role are needed: after a change, an alert or a reminder.
     roles: when(
@@ -54,6 +63,21 @@ function needsOf(incident: Incident, config: IncidentsConfig): Readonly<Record<I
     "archive-public": at(hasLeftPublic(incident) && endedAt !== null ? endedAt + config.archiveAfterMs : null),
   };
 }
+
+/** The plot of the diagnosis comes first, since it shows what users notice. */
+export const lacksPlot = (incident: Incident): boolean =>
+  incident.diagnosed?.key === evidenceKey(incident) && !incident.diagnosed.hasPlot;
+
+/** The diagnosis comes first, since it finds when the trouble began. A drill measures its own recovery. */
+export const isMeasurable = (incident: Incident): boolean =>
+  isOngoing(incident) &&
+  !incident.isDrill &&
+  channelOf(incident) !== null &&
+  incident.diagnosed?.key === evidenceKey(incident) &&
+  (Boolean(incident.service?.name) || metricCandidates(incident).length > 0);
+
+/** One job for each time that the incident is open. */
+export const measureJobId = ({ id, openedAt }: Incident): string => `incident:${id}:measure:${openedAt}`;
 
 const hasLeftPublic = ({ isPrivate, announcedIn, formerChannels }: Incident): boolean =>
   isPrivate && announcedIn !== null && formerChannels.length > 0;
@@ -74,7 +98,7 @@ export function jobsAfter(
     if (need === null || need.reason === earlier?.[task as IncidentTask]?.reason) return [];
     return [
       {
-        id: `incident:${after.id}:${task}:${after.revision}`,
+        id: task === "measure" ? measureJobId(after) : `incident:${after.id}:${task}:${after.revision}`,
         kind: "incident",
         request: noRequest,
         dueAt: need.at ?? now,

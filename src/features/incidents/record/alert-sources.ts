@@ -8,7 +8,7 @@ import { alertSenders, alertSources } from "../../../dispatch/decide/alert-firin
 import type { Deps } from "../../../dispatch/deps.ts";
 
 /** A restarted Alertmanager has no alerts until Prometheus sends them again, which it does every minute by default. */
-const warmUpMs = 5 * minuteMs;
+export const warmUpMs = 5 * minuteMs;
 
 export interface AlertListing {
   /** When the bot began to ask. */

@@ -52,6 +52,7 @@ export async function noteRequestInIncident(
     request: request.id,
     says: redact(`${request.plan.title} ${stateOf(request)}.`),
     reviewAt: isPending ? deps.linkTo(request.card) : null,
+    ...(isPending ? { version: request.version } : {}),
   };
   if (!isNews && isDeepStrictEqual(latest, before.latest)) return;
   await storeIncidentStep(

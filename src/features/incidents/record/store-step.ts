@@ -5,7 +5,7 @@ import { refOf } from "../../../core/person.ts";
 import type { Tx } from "../../../core/ports/store.ts";
 import type { AuditRecord } from "../../../core/records/audit.ts";
 import type { Incident, IncidentsConfig, TimelineKind } from "../../../core/records/incident.ts";
-import { channelOf } from "../../../core/records/incident.ts";
+import { channelOf, isOngoing, summaryKey } from "../../../core/records/incident.ts";
 import type { OutboxMessage } from "../../../core/records/outbox.ts";
 import { postTo } from "../../../core/records/outbox.ts";
 import type { Refusal } from "../../../core/refusal.ts";
@@ -14,11 +14,12 @@ import { redact } from "../../../core/secrets/secrets.ts";
 import { appendAudit } from "../../../dispatch/append-audit.ts";
 import { plainEvent } from "../../../dispatch/audit-events.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
+import { callIfRaised } from "../../../dispatch/request/calls.ts";
 import { temporaryChangeJob } from "../../../dispatch/temporary/record.ts";
 import { flappingMessage } from "../model/alert-news.ts";
 import { checklistMessage } from "../model/checklist.ts";
 import type { IncidentStep, NewTimelineEntry } from "../model/step.ts";
-import { announcement, callMessage, summaryMessage } from "../model/summary.ts";
+import { announcement, callMessage, stateUpdate, summaryMessage } from "../model/summary.ts";
 import { jobsAfter } from "../model/tasks.ts";
 import { boundJobs } from "./bound.ts";
 import { noSuchIncident } from "./find.ts";
@@ -71,17 +72,23 @@ export async function storeIncidentStep(
   }
   const shown = new Set(before === null ? [] : livingMessages(before, config).map((one) => JSON.stringify(one)));
   for (const one of livingMessages(incident, config)) if (!shown.has(JSON.stringify(one))) await tx.outbox.put(one);
-  // Those who were called need not be members of what is private now.
-  if (incident.severity !== before?.severity && !incident.isPrivate)
-    for (const { to, key, text } of incident.calls ?? [])
-      await tx.outbox.put({ ...postTo(to, key, callMessage(incident, text)), living: true });
   const channelId = channelOf(incident);
   if (channelId !== null)
     for (const [index, said] of (step.says ?? []).entries())
       await tx.outbox.put(postTo(channelId, `${incident.id}:${incident.revision}:${index}`, said));
+  for (const one of stateUpdates(before, incident)) await tx.outbox.put(one);
+  await callIfRaised(deps, tx, before, incident);
   for (const job of boundJobs(deps, before, incident)) await tx.jobs.put(job);
   for (const job of jobsAfter(before, incident, { config, now: deps.clock.now() })) await tx.jobs.put(job);
   return incident;
+}
+
+function stateUpdates(before: Incident | null, incident: Incident): readonly OutboxMessage[] {
+  const { id, update, announcedIn, isPrivate, revision } = incident;
+  if (before === null || isOngoing(before) === isOngoing(incident) || update === null || isPrivate) return [];
+  const readers = update.sentTo ?? announcedIn;
+  if (readers === null || readers === channelOf(incident)) return [];
+  return [postTo(readers, `${id}:state:${revision}`, stateUpdate(incident))];
 }
 
 /** These would drown the audit channel. The log has them. */
@@ -112,10 +119,8 @@ export function recordHappening(
   return isQuiet ? tx.audit.append(event) : appendAudit(tx, event, deps.channels.audit);
 }
 
-export const summaryKey = ({ room }: Incident): string => `summary:${room.name}`;
-
 export function livingMessages(incident: Incident, config: IncidentsConfig): readonly OutboxMessage[] {
-  const { id, announcedIn, checklist, room, flapping } = incident;
+  const { id, announcedIn, checklist, room, flapping, calls = [] } = incident;
   const channelId = channelOf(incident);
   const all = [
     announcedIn === null ? [] : postTo(announcedIn, `announcement:${id}:${incident.openedAt}`, announcement(incident)),
@@ -123,10 +128,12 @@ export function livingMessages(incident: Incident, config: IncidentsConfig): rea
     // Its commands take their target from the incident's own channel.
     channelId === null || room.channelId === null || checklist === null
       ? []
-      : postTo(channelId, `checklist:${room.name}`, checklistMessage(id, checklist)),
+      : postTo(channelId, `checklist:${room.name}`, checklistMessage(incident, checklist)),
     channelId === null || flapping === undefined
       ? []
       : postTo(channelId, `flapping:${room.name}:${flapping.since}`, flappingMessage(incident, flapping)),
+    // Those who were called need not be members of what is private now.
+    (incident.isPrivate ? [] : calls).map(({ to, key, text }) => postTo(to, key, callMessage(incident, text))),
   ];
   return all.flat().map((one) => ({ ...one, living: true }));
 }

@@ -2,10 +2,15 @@
 
 import type { Person } from "../../../core/person.ts";
 import type { Incident } from "../../../core/records/incident.ts";
-import type { Plot } from "../../../core/records/incident-report.ts";
+import type { Plot, Report } from "../../../core/records/incident-report.ts";
+import { hourMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
+import { incidentPicture } from "../model/plot.ts";
 import { draftReport } from "../model/report/draft.ts";
+import type { ReportFacts } from "../model/report/facts.ts";
+import { overIncident, recoveredMark } from "../model/report/plots.ts";
+import { summaryLines } from "../model/report/summary.ts";
 import type { ShownReport } from "../model/reports-port.ts";
 import { changeIncident } from "../record/store-step.ts";
 import { trySaveCanvas } from "./canvas.ts";
@@ -38,16 +43,10 @@ async function redraft(handling: CommandDeps, before: Incident, actor: Person | 
   const isSettled = report !== null && (report.source !== "draft" || incident.room.isArchived);
   if ((isSettled && actor === null) || checkVersionLimit(incident) !== null) return true;
   const facts = await reportFacts(deps, incident);
-  const draftWith = (whole: readonly Plot[]) => {
-    const plots = [...whole, ...facts.plots];
-    return { plots, markdown: storedText(draftReport({ ...facts, plots })) };
-  };
-  const earlier = report?.plots.filter(({ source }) => "metric" in source) ?? [];
-  if (actor === null && draftWith(earlier).markdown === report?.markdown) return true;
-  // Read days later, the same plot would have fewer points.
-  const isWhole = earlier.some(({ picture }) => incident.endedAt !== null && picture.untilMs >= incident.endedAt);
-  const fresh = isWhole ? [] : await wholePlot(handling, incident);
-  const draft = draftWith(fresh.length > 0 ? fresh : earlier);
+  const earlier = report?.plots.find(({ source }) => "metric" in source) ?? null;
+  if (actor === null && draftWith(facts, earlier).markdown === report?.markdown) return true;
+  const isKept = earlier !== null && isWhole(earlier, incident, deps.clock.now());
+  const draft = draftWith(facts, (isKept ? null : await wholePlot(handling, incident)) ?? earlier);
   let isNext = true;
   await changeIncident(deps, { id: incident.id, actor }, async (now, tx) => {
     isNext = newestVersion(now) === newestVersion(incident);
@@ -56,4 +55,19 @@ async function redraft(handling: CommandDeps, before: Incident, actor: Person | 
       : null;
   });
   return isNext;
+}
+
+/** Soon after the end, a plot without the recovery is read again. Read days later, it would have fewer points. */
+function isWhole({ picture }: Plot, { endedAt }: Incident, now: number): boolean {
+  if (endedAt === null || picture.untilMs < endedAt) return false;
+  return now > endedAt + 2 * hourMs || picture.moments.some(({ says }) => says === recoveredMark);
+}
+
+function draftWith(facts: ReportFacts, whole: Plot | null): Required<Pick<Report, "markdown" | "plots" | "summary">> {
+  const plots = (whole === null ? facts.plots : [whole]).map(({ picture, source }) => {
+    const read = { metric: "metric" in source ? source.metric : null, zone: facts.zone };
+    return { source, picture: overIncident(incidentPicture(picture, facts.incident, read), facts) };
+  });
+  const all = { ...facts, plots };
+  return { plots, markdown: storedText(draftReport(all)), summary: summaryLines(all) };
 }

@@ -4,18 +4,18 @@ import { stateOf } from "../../../changes/render/request.ts";
 import { formatRequester } from "../../../core/records/agent.ts";
 import { type Incident, serviceText, type TimelineEntry } from "../../../core/records/incident.ts";
 import type { Plot } from "../../../core/records/incident-report.ts";
+import { changedObjects, changesOnlySettings, effectChanges } from "../../../core/records/plan.ts";
 import { activeBreakGlassUse, activeVotes, isApprovedWithRun, type Request } from "../../../core/records/request.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
-import { plottedOf, queryToPlot } from "../model/alerts.ts";
+import { metricsToPlot, pictureIn } from "../model/plot.ts";
 import type { ReportedRequest, ReportFacts } from "../model/report/facts.ts";
-import { marginMs, overIncident } from "../model/report/plots.ts";
+import { marginMs } from "../model/report/plots.ts";
 import { readForIncident } from "../read-for.ts";
 
 const limit = 10_000;
-const maxPlots = 4;
 
 export async function reportFacts(deps: Deps, incident: Incident): Promise<ReportFacts> {
   const { incidents } = deps.store;
@@ -35,15 +35,16 @@ export async function reportFacts(deps: Deps, incident: Incident): Promise<Repor
   ] as const;
   const entries = newest.length < limit ? newest : await incidents.timeline(ids, { kinds, limit });
   const merged = await Promise.all(incident.merged.map((id) => incidents.get(id)));
-  const plots = entries.flatMap(({ pictures = [], seq }) =>
-    pictures.map((picture) => ({ picture, source: { record: seq } })),
-  );
+  // For a report whose metrics can't be read: the plot that the channel saw last.
+  const plots = entries
+    .filter((entry) => entry.incident === incident.id)
+    .flatMap(({ pictures = [], seq }) => pictures.map((picture) => ({ picture, source: { record: seq } })));
   return {
     incident,
     entries,
     merged: merged.filter((one) => one !== null),
-    deeds: await deedsOf(deps, entries),
-    plots: plots.slice(0, maxPlots),
+    deeds: await deedsOf(deps, incident, entries),
+    plots: plots.slice(-1),
     zone: deps.inForce().incidents.timeZone,
     linkTo: deps.linkTo,
   };
@@ -51,6 +52,7 @@ export async function reportFacts(deps: Deps, incident: Incident): Promise<Repor
 
 async function deedsOf(
   { store, linkTo }: Deps,
+  reported: Incident,
   entries: readonly TimelineEntry[],
 ): Promise<readonly ReportedRequest[]> {
   const deeds: ReportedRequest[] = [];
@@ -63,7 +65,7 @@ async function deedsOf(
       at,
       ...(request === null || isHidden
         ? { url: null, says: text }
-        : { url: linkTo(request.card), says: formatDeed(request) }),
+        : { url: linkTo(request.card), says: formatDeed(request), ...changeOf(request, reported) }),
     });
   }
   return deeds.sort((a, b) => a.at - b.at);
@@ -86,21 +88,26 @@ function formatDeed(request: Request): string {
   ].join("");
 }
 
-/** The alert's query, or else the service's errors. Empty where neither can be read. */
-export async function wholePlot(handling: CommandDeps, incident: Incident): Promise<readonly Plot[]> {
-  const { systems, clock, inForce } = handling.deps;
-  const { alert, service, startedAt } = incident;
-  if (systems.gauges().length === 0) return [];
-  const minutes = Math.ceil((clock.now() - startedAt + marginMs) / minuteMs);
-  for (const metric of [
-    plottedOf(queryToPlot(alert, service) ?? "").query,
-    service?.name && `errors ${serviceText(service)}`,
-  ]) {
-    if (!metric) continue;
+/** Access, silences and the bot's own settings repair nothing, and a drill's request is its fault. */
+function changeOf(request: Request, { service, drill }: Incident): Pick<ReportedRequest, "change"> {
+  const { plan, execution, state, alreadyDone, id } = request;
+  if (state !== "done" || execution === null || alreadyDone !== undefined || id === drill?.request) return {};
+  const isSilence = effectChanges(plan.changes).some(({ effect }) => effect.includes("silence"));
+  if (plan.access !== undefined || isSilence || changesOnlySettings(plan)) return {};
+  const changed = changedObjects(plan.changes).map((object) => serviceText(object));
+  const isOfService = service !== null && changed.includes(serviceText(service));
+  return { change: { title: plan.title, verb: plan.verb, at: execution.startedAt, isOfService } };
+}
+
+/** The plot of the whole incident; null where no metric can be read. */
+export async function wholePlot(handling: CommandDeps, incident: Incident): Promise<Plot | null> {
+  const { systems, clock } = handling.deps;
+  if (systems.gauges().length === 0) return null;
+  const minutes = Math.ceil((clock.now() - incident.startedAt + marginMs) / minuteMs);
+  for (const metric of metricsToPlot(incident)) {
     const read = await readForIncident(handling, incident, `metrics ${metric} --since ${minutes}m`);
-    const picture = isRefusal(read) ? undefined : read.attachments.find((one) => one.picture !== undefined)?.picture;
-    if (picture !== undefined)
-      return [{ picture: overIncident(picture, incident, inForce().incidents.timeZone), source: { metric } }];
+    const picture = isRefusal(read) ? undefined : pictureIn(read);
+    if (picture !== undefined) return { picture, source: { metric } };
   }
-  return [];
+  return null;
 }

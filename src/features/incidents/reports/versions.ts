@@ -34,7 +34,7 @@ export function checkVersionLimit(incident: Incident): Refusal | null {
 }
 
 type Added = Pick<Report, "source" | "markdown"> &
-  Partial<Pick<Report, "plots">> & { readonly incident: Incident; readonly actor: Person | null };
+  Partial<Pick<Report, "plots" | "summary">> & { readonly incident: Incident; readonly actor: Person | null };
 
 /** Answers the incident that the caller must store. An edit keeps the plots of the version before. */
 export async function addVersion(deps: Deps, tx: Tx, added: Added): Promise<Incident> {
@@ -46,6 +46,8 @@ export async function addVersion(deps: Deps, tx: Tx, added: Added): Promise<Inci
   const text = `Version ${version} of the report was ${originText({ source, by })} (sha256:${hash("sha256", markdown)}).`;
   // Not in the timeline: each draft would outdate itself.
   const { at } = await recordHappening(deps, tx, { kind: "evidence", text }, { incident, actor });
-  await tx.incidents.addReport({ incident: incident.id, version, at, source, by, markdown, plots });
+  const summary = added.summary?.map((one) => ({ label: one.label, text: redact(one.text) }));
+  const report = { incident: incident.id, version, at, source, by, markdown, plots };
+  await tx.incidents.addReport(summary === undefined ? report : { ...report, summary });
   return withReport(incident, { newest: { version, at } });
 }

@@ -2,13 +2,13 @@
 import { at, textAt } from "../../../core/json/json.ts";
 import { fullName, type Locator, type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
+import { qualityLabel } from "../../../core/records/quality.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { target } from "../../../core/verbs/params.ts";
 import { readLive } from "../../../kubernetes/live/live.ts";
 import type { Dataset } from "./port.ts";
 import { type Format, formats } from "./readers/report.ts";
 
-export const qualityLabel = "countersign.dev/quality";
 export const maxAgeAnnotation = "countersign.dev/max-age";
 export const quarantinedAnnotation = "countersign.dev/quarantined";
 

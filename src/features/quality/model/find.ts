@@ -2,11 +2,12 @@
 
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import type { Ports } from "../../../core/ports/index.ts";
+import { qualityLabel } from "../../../core/records/quality.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { clusterIn, type Target } from "../../../core/verbs/params.ts";
 import { listerOf } from "../../../kubernetes/live/list.ts";
 import { clusterOf } from "../../../kubernetes/live/live.ts";
-import { qualityLabel, readDataset, shortName } from "./dataset.ts";
+import { readDataset, shortName } from "./dataset.ts";
 import { type Gate, gateOf, gateStates } from "./gate.ts";
 import type { Dataset, Validations } from "./port.ts";
 

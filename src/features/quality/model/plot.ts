@@ -1,6 +1,7 @@
 // Plots the quality scores of datasets over time.
 import type { Attachment } from "../../../core/messages/message.ts";
 import type { Picture } from "../../../core/messages/picture.ts";
+import { plotFile } from "../../../core/messages/plot-file.ts";
 import { shortName } from "./dataset.ts";
 import type { DatasetStatus } from "./find.ts";
 import { scoreOf } from "./gate.ts";
@@ -27,5 +28,5 @@ export function plotOf(
     const scores = points.map(([, score]) => (score === null ? "-" : `${Math.floor(score * 100)}%`));
     return `${name}, oldest first: ${scores.join(" ")}`;
   });
-  return [{ name: "quality.png", title, picture, text: lines.join("\n") }];
+  return [plotFile(picture, lines.join("\n"))];
 }

@@ -1,5 +1,7 @@
-// Renders the answer of `quality`: a table and a plot of the scores, then each problem with its buttons.
+// Renders the answer of `quality`: each problem with its buttons, then a table and a plot of the scores.
+import { gapParts } from "../../../changes/render/gaps.ts";
 import { typedName } from "../../../core/kube/kube.ts";
+import { folded } from "../../../core/messages/folded.ts";
 import {
   type Button,
   bold,
@@ -9,9 +11,10 @@ import {
   type Part,
   type Piece,
 } from "../../../core/messages/message.ts";
-import type { Validation } from "../../../core/records/quality.ts";
+import { phoneTable } from "../../../core/messages/phone-table.ts";
+import { qualityLabel, type Validation } from "../../../core/records/quality.ts";
 import { formatKubectlAge } from "../../../core/time/duration.ts";
-import { annotationOf, qualityLabel, quarantinedAnnotation, quoted, shortName } from "./dataset.ts";
+import { annotationOf, quarantinedAnnotation, quoted, shortName } from "./dataset.ts";
 import type { DatasetStatus, FoundDatasets } from "./find.ts";
 import { formatValidationResult, hasPassed, percentOf } from "./gate.ts";
 import { heldNames } from "./holds.ts";
@@ -37,8 +40,10 @@ export function render(shown: Shown): Message {
   const list: Part[] = rows.length === 0 ? [] : [{ kind: "list", rows, toSee }];
   const parts: Part[] = [
     { kind: "heading", icon: isWell ? "ok" : "warn", text: summary },
-    ...gaps.slice(0, maxGaps).map((gap): Part => ({ kind: "small", text: [`Not read: ${gap}`] })),
-    ...(isOne ? [...list, ...historyOf(statuses[0]?.ended ?? [], now)] : [...tableOf(statuses, now), ...list]),
+    ...gapParts(gaps.slice(0, maxGaps)),
+    ...(isOne
+      ? [...list, ...historyOf(statuses[0]?.ended ?? [], now)]
+      : [...list, ...folded("All datasets", tableOf(statuses, now), closed.length > 0)]),
   ];
   if (gaps.length > maxGaps) parts.push({ kind: "small", text: [`${gaps.length - maxGaps} more were not read.`] });
   if (statuses.length + gaps.length === 0)
@@ -58,17 +63,23 @@ function summaryOf({ statuses, gaps, isOne }: Shown): string {
   return `Data quality${gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ")}`;
 }
 
-/** Four narrow columns fit a phone. */
-function tableOf(statuses: readonly DatasetStatus[], now: number): readonly Part[] {
+function tableOf(statuses: readonly DatasetStatus[], now: number): readonly Piece[] {
   const rows = statuses.map(({ dataset: { ref }, gate, ended }) => [
-    statuses.filter((one) => one.dataset.ref.name === ref.name).length > 1
+    statuses.filter((one) => shortName(one.dataset.ref) === shortName(ref)).length > 1
       ? `${ref.cluster}:${shortName(ref)}`
-      : ref.name,
+      : shortName(ref),
     gate.state,
     `${scoreText(ended[0])} ${trendOf(ended)}`.trim(),
     ended[0] === undefined ? "-" : ageOf(ended[0], now),
   ]);
-  return rows.length === 0 ? [] : [{ kind: "table", columns: ["DATASET", "STATE", "SCORE", "AGE"], rows }];
+  return rows.length === 0
+    ? []
+    : [
+        phoneTable(
+          { caption: "Datasets", columns: ["DATASET", "STATE", "SCORE", "AGE"], rows },
+          { verdict: ["STATE"] },
+        ),
+      ];
 }
 
 function historyOf(ended: readonly Validation[], now: number): readonly Part[] {

@@ -1,7 +1,7 @@
 // Renders the status message of a runbook run, which is updated as the run goes on.
 
 import { stepTitle } from "../../../changes/runbook.ts";
-import type { Button, Icon, Message, Part, Piece } from "../../../core/messages/message.ts";
+import type { Button, Icon, Message, Part, Piece, Step } from "../../../core/messages/message.ts";
 import { code, message, time } from "../../../core/messages/message.ts";
 import type { Run, RunState } from "../../../core/records/run.ts";
 import { isActive, needsTakeover } from "../../../core/records/run.ts";
@@ -16,15 +16,25 @@ const states = {
 } as const satisfies Record<RunState, { icon: Icon; words: string }>;
 
 export function runMessage(run: Run): Message {
-  const { id, title, state, recent, requester, startedAt } = run;
-  const lines = recent.map((result) => resultLine({ ...result, says: cut(result.says) }));
+  const { id, title, state, requester, startedAt } = run;
+  const steps = stepsOf(run);
   return message(`${title} ${states[state].words} (run ${id})`, [
     { kind: "heading", icon: states[state].icon, text: title },
     ...(isActive(run) ? currentStepParts(run) : [{ kind: "text", text: [visible(run.says)] } as const]),
-    ...(lines.length === 0 ? [] : [{ kind: "code", text: lines.join("\n") } as const]),
+    ...(steps.length === 0 ? [] : [{ kind: "steps", title: "Steps", steps } as const]),
     { kind: "buttons", buttons: buttonsOf(run) },
     { kind: "small", text: [`For ${visible(requester.name)} · started `, time(startedAt), " · ", code(id)] },
   ]);
+}
+
+/** The newest results, the step that runs, and the next few. `runs` shows all results. */
+function stepsOf({ state, recent, turn, trouble, upcoming = [] }: Run): readonly Step[] {
+  const ended = recent.map(
+    (result): Step => ({ label: stepTitle(result), status: result.outcome, detail: [visible(cut(result.says))] }),
+  );
+  const running: readonly Step[] = state === "running" ? [{ label: stepTitle(turn), status: "running" }] : [];
+  const status = trouble === null ? "pending" : "skipped";
+  return [...ended, ...running, ...upcoming.map((name): Step => ({ label: visible(name), status }))];
 }
 
 const cut = (says: string): string => (says.length > 300 ? `${says.slice(0, 300).toWellFormed()}…` : says);

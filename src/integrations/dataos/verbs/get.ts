@@ -1,6 +1,8 @@
 // `dataos get` lists resources in the columns of dataos-ctl, and `dataos details` shows one as YAML.
+
 import { type JsonObject, listAt } from "../../../core/json/json.ts";
 import { code, type Message, message, type Part } from "../../../core/messages/message.ts";
+import { phoneTable, type TableLayout } from "../../../core/messages/phone-table.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { plural } from "../../../core/text/plural.ts";
 import { flag, onOff } from "../../../core/verbs/params.ts";
@@ -12,6 +14,10 @@ import { system } from "../system.ts";
 import { loadResource, withCanonicalRef } from "./parts.ts";
 
 const columns = ["NAME", "VERSION", "TYPE", "WORKSPACE", "STATUS", "RUNTIME", "OWNER"];
+const layout: TableLayout = {
+  verdict: ["RUNTIME", "STATUS"],
+  isProblem: ([, , , , status, runtime = ""]) => status !== "active" || /fail|error/.test(runtime),
+};
 
 function rowOf(one: JsonObject, { workspace }: Ref): readonly string[] {
   return [
@@ -65,7 +71,8 @@ export const get = withCanonicalRef(
       const summary = `${count}${owner === null ? "" : ` of ${owner}`} in ${ref.workspace || "the instance"} on ${on.title}`;
       const others = all.length - shown.length;
       const parts: Part[] = [{ kind: "heading", text: summary }];
-      if (rows.length > 0) parts.push({ kind: "table", columns: [...columns, ...(tags ? ["TAGS"] : [])], rows });
+      if (rows.length > 0)
+        parts.push(phoneTable({ caption: summary, columns: [...columns, ...(tags ? ["TAGS"] : [])], rows }, layout));
       if (others > 0)
         parts.push({
           kind: "small",
@@ -90,7 +97,7 @@ export const details = withCanonicalRef(
       const summary = `The ${formatRefPhrase(ref)} on ${on.title}`;
       return message(summary, [
         { kind: "heading", text: summary },
-        { kind: "table", columns, rows: [rowOf(live, ref)] },
+        phoneTable({ columns, rows: [rowOf(live, ref)] }, layout),
         { kind: "code", text: yamlText(withoutSecrets(live)) },
       ]);
     },

@@ -1,7 +1,11 @@
 // `dataos runtime`: shows the jobs, the last run and the nodes of a resource, in the tables of dataos-ctl.
+
 import { listAt, mapAt } from "../../../core/json/json.ts";
-import { code, message, type Part } from "../../../core/messages/message.ts";
+import { folded } from "../../../core/messages/folded.ts";
+import { code, message, type Piece } from "../../../core/messages/message.ts";
+import { phoneTable } from "../../../core/messages/phone-table.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { counted } from "../../../core/text/plural.ts";
 import { flag, onOff } from "../../../core/verbs/params.ts";
 import { yamlText } from "../../../kubernetes/yaml-text.ts";
 import { type Runtime, readRuntime } from "../poros.ts";
@@ -23,8 +27,10 @@ export function noNode(ref: Ref, node: string): Refusal {
   );
 }
 
-const table = (columns: readonly string[], rows: readonly (readonly string[])[]): readonly Part[] =>
-  rows.length === 0 ? [] : [{ kind: "table", columns, rows }];
+const table = (columns: readonly string[], rows: readonly (readonly string[])[]): readonly Piece[] =>
+  rows.length === 0
+    ? []
+    : [phoneTable({ columns, rows }, { verdict: ["PHASE"], isProblem: (row) => row.at(-1) === "failed" })];
 
 export const runtime = withCanonicalRef(
   wanted,
@@ -56,18 +62,19 @@ export const runtime = withCanonicalRef(
       const summary = `Runtime of the ${formatRefPhrase(ref)}: ${now.status || "it has not run"}`;
       return message(summary, [
         { kind: "heading", text: summary },
-        ...table(["JOB NAME", "STACK", "JOB TITLE", "JOB DEPENDENCIES"], jobs),
-        ...table(["RUNTIME", "PROGRESS", "STARTED", "FINISHED"], ref.type === "workflow" ? [runRow(now)] : []),
+        ...(ref.type === "workflow" ? [runLine(now)] : []),
         ...(yaml || details
           ? [{ kind: "code", text: yamlText({ nodes }) } as const]
           : table(["NODE NAME", "JOB NAME", "POD NAME", "TYPE", "CONTAINERS", "PHASE"], rows)),
+        ...folded(counted(jobs.length, "job"), table(["JOB NAME", "STACK", "JOB TITLE", "JOB DEPENDENCIES"], jobs)),
         { kind: "small", text: ["Its log: ", code(`/ops dataos log ${refFlags(ref)}`)] },
       ]);
     },
   }),
 );
 
-function runRow({ status, nodes, started, finished }: Runtime): readonly string[] {
+function runLine({ nodes, started, finished }: Runtime): Piece {
   const over = nodes.filter(({ phase }) => ["succeeded", "failed"].includes(phase));
-  return [status, `${over.length}/${nodes.length}`, started, finished];
+  const times = `${started && `, started ${started}`}${finished && `, finished ${finished}`}`;
+  return { kind: "text", text: [`${over.length} of ${counted(nodes.length, "node")} ended${times}`] };
 }

@@ -1,6 +1,8 @@
 // `dataos schedules`: lists the workflow schedules and cluster crons of a workspace, with their next times.
+
 import { at, type Json, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import { code, message, type Part } from "../../../core/messages/message.ts";
+import { phoneTable } from "../../../core/messages/phone-table.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { plural } from "../../../core/text/plural.ts";
 import { nextText, scalingCronsOf, scheduleOf, zoneIn } from "../cron.ts";
@@ -37,7 +39,8 @@ export const schedules = {
         ]),
       );
       const summary = `${rows.length || "No"} ${plural(rows.length, "schedule")} in ${workspace} on ${on.title}`;
-      const table: Part = { kind: "table", columns: ["NAME", "DOES", "CRON", "TIMEZONE", "NEXT"], rows };
+      const columns = ["NAME", "DOES", "CRON", "TIMEZONE", "NEXT"];
+      const table: Part = phoneTable({ caption: summary, columns, rows }, { verdict: ["NEXT"] });
       return message(summary, [
         { kind: "heading", text: summary },
         ...(rows.length === 0 ? [] : [table]),

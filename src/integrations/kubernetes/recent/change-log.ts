@@ -54,12 +54,14 @@ export class ChangeLog {
   list({ since, namespace, about }: ChangesQuery): readonly RecentChange[] {
     const from = Math.max(since, this.#now() - recentChangesRetentionMs);
     const names = about === undefined ? null : new Set(about.map(nameOf));
-    return this.#sorted().filter(
-      (one) =>
-        one.at >= from &&
-        (namespace === null || one.namespace === namespace) &&
-        (names === null || names.has(nameOf(one))),
-    );
+    return this.#changes
+      .filter(
+        (one) =>
+          one.at >= from &&
+          (namespace === null || one.namespace === namespace) &&
+          (names === null || names.has(nameOf(one))),
+      )
+      .sort(newestFirst);
   }
 
   all(): readonly RecentChange[] {

@@ -1,7 +1,7 @@
 // Detects changes of nodes: added, removed, cordoned, uncordoned, ready and not ready.
 import { at, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { isNodeReady } from "../../../kubernetes/nodes.ts";
-import { createdAt, lastWritten } from "../../../kubernetes/writers.ts";
+import { createdAt, lastWritten, writersIn } from "../../../kubernetes/writers.ts";
 import type { ChangeDetector, DetectedChange, ObjectSnapshot } from "./tracker.ts";
 
 interface Node extends ObjectSnapshot {
@@ -16,6 +16,7 @@ export const nodes: ChangeDetector<Node> = {
   kind: "Node",
   keep: (node) => ({
     written: lastWritten(node),
+    writers: writersIn(node, lastWritten(node)),
     isReady: isNodeReady(node),
     isCordoned: at(node, "spec", "unschedulable") === true,
   }),

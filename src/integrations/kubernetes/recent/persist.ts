@@ -6,12 +6,13 @@ import type { Log } from "../../../core/ports/log.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
-import { canI } from "../access.ts";
+import { mayWatch } from "../access.ts";
 import type { Api } from "../api.ts";
 import type { BackOff } from "../back-off.ts";
 import type { WorkloadCache } from "../cache.ts";
 import type { Discovery } from "../discovery.ts";
-import { type ReflectorParts, reflect } from "../reflector.ts";
+import type { ObjectEvents } from "../object-events.ts";
+import { both, type ReflectorParts, reflect } from "../reflector.ts";
 import { listAccess } from "../visibility.ts";
 import type { RecentChanges } from "./recent.ts";
 import type { ChangeTracker } from "./tracker.ts";
@@ -28,6 +29,7 @@ interface Parts {
   readonly clock: Clock;
   readonly log: Log;
   readonly recent: RecentChanges;
+  readonly events: ObjectEvents;
 }
 
 interface PersistParts extends Parts {
@@ -92,17 +94,20 @@ export async function watchRollouts(parts: Parts, discovery: Discovery, watching
 
 /** Checks the permission first: a denied read of Secrets would alarm readers of the cluster's audit log. */
 async function watchWhereAllowed(
-  { api, clock, log }: Parts,
+  { api, clock, log, events }: Parts,
   access: Access,
   what: Pick<ReflectorParts, "path" | "isMetadataOnly" | "mayBeGone"> & { readonly sink: ChangeTracker },
   { backOff, signal }: Watching,
 ): Promise<void> {
+  const sink = both(
+    what.sink,
+    events.sinkOf(access.group === "" ? access.resource : `${access.resource}.${access.group}`),
+  );
   while (!signal.aborted) {
-    const rights = await Promise.all(["list", "watch"].map((verb) => canI(api, null, { ...access, verb })));
-    if (rights.every((right) => !isRefusal(right) && right.allowed))
-      await reflect({ api, clock, log, backOff, mayBeForbidden: true, ...what }, signal);
+    if ((await mayWatch(api, access)) === true)
+      await reflect({ api, clock, log, backOff, mayBeForbidden: true, ...what, sink }, signal);
     else {
-      what.sink.forbidden();
+      sink.forbidden?.();
       await clock.wait(askAgainMs, signal);
     }
   }

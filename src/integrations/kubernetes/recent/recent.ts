@@ -11,6 +11,7 @@ import { nodes } from "./nodes.ts";
 import { settingsOf } from "./settings.ts";
 import { type ChangeDetector, type ChangeTracker, type ObjectSnapshot, trackChanges } from "./tracker.ts";
 import { workloadsOf } from "./workloads.ts";
+import { WriteLog } from "./write-log.ts";
 
 /** Server times are whole seconds, so an earlier run may have missed part of its last second. */
 const roundedMs = 1_000;
@@ -18,6 +19,7 @@ const roundedMs = 1_000;
 export class RecentChanges {
   readonly #now: () => number;
   readonly #log: ChangeLog;
+  readonly #writes: WriteLog;
   readonly #sources = new Map<string, ChangeTracker>();
   /** The time up to which an earlier run knew every object's last change, in ms. */
   #known = 0;
@@ -25,6 +27,7 @@ export class RecentChanges {
   constructor(now: () => number) {
     this.#now = now;
     this.#log = new ChangeLog(now);
+    this.#writes = new WriteLog(now);
   }
 
   workloadSink(kind: { readonly kind: string; readonly resource: string }): ChangeTracker {
@@ -45,7 +48,7 @@ export class RecentChanges {
 
   seen(query: ChangesQuery): Omit<SeenChanges, "asOf"> {
     return {
-      changes: this.#log.list(query),
+      changes: (query.writes ? this.#writes : this.#log).list(query),
       gaplessSince: this.#gaplessSince(),
       droppedUntil: this.#log.droppedUntil,
       unwatched: [...this.#sources].filter(([, { isForbidden }]) => isForbidden).map(([resource]) => resource),
@@ -82,7 +85,7 @@ export class RecentChanges {
         change.at < this.#known && this.#log.list({ since: change.at, namespace: null, about: [change] }).length > 0;
       if (!isTold) this.#log.add(change);
     };
-    const following = trackChanges(followed, add, this.#now);
+    const following = trackChanges(followed, add, this.#now, this.#writes);
     this.#sources.set(resource, following);
     return following;
   }

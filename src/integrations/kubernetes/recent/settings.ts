@@ -1,12 +1,16 @@
 // Detects changes of ConfigMaps and Secrets, and of the Helm releases stored in them, from metadata alone.
 import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
-import { createdAt, lastWritten } from "../../../kubernetes/writers.ts";
+import { createdAt, lastWritten, writerSince, writersIn } from "../../../kubernetes/writers.ts";
+import { countOwned } from "./fields.ts";
 import type { ChangeDetector, DetectedChange, ObjectSnapshot } from "./tracker.ts";
+import { type DetectedWrite, writeBy } from "./write-log.ts";
 
 interface Setting extends ObjectSnapshot {
   /** Differs after every write. */
   readonly version: number;
   readonly release: Release | null;
+  /** How many fields its managers own. */
+  readonly owned: number;
 }
 
 interface Release {
@@ -25,7 +29,14 @@ function keep(object: JsonObject): Setting | null {
   if (everywhere.has(textAt(metadata, "name")) || Object.hasOwn(mapAt(metadata, "annotations"), leaderAnnotation))
     return null;
   const version = Number(textAt(metadata, "resourceVersion"));
-  return { written: lastWritten(object), version, release: releaseOf(metadata) };
+  const written = lastWritten(object);
+  return {
+    written,
+    writers: writersIn(object, written),
+    version,
+    release: releaseOf(metadata),
+    owned: countOwned(object),
+  };
 }
 
 /** helm.sh/helm/v3 pkg/storage/driver: a Secret or ConfigMap for each revision, with its state in labels. */
@@ -46,6 +57,18 @@ function ofRelease({ name, revision, status }: Release): readonly DetectedChange
   return what === undefined ? [] : [{ kind: "HelmRelease", name, what, to: revision }];
 }
 
+/** A new version without a new time or fewer fields is no write: storage migrations and new encryption keys make such. */
+function writesBetween(before: Setting, now: Setting, object: JsonObject, isFresh: boolean): readonly DetectedWrite[] {
+  if (before.version === now.version) return [];
+  const { by } = writerSince(object, before);
+  if (by !== null) return [writeBy(object, by)];
+  if (now.written === before.written && now.owned < before.owned)
+    return [{ what: "changed", by: null, paths: [], isExact: false }];
+  // With several managers in one second, any of them may have been the last.
+  const isKnown = now.written > before.written || (isFresh && !now.writers.includes("\n"));
+  return isKnown && now.writers !== "" ? now.writers.split("\n").map((one) => writeBy(object, one)) : [];
+}
+
 export const settingsOf = (kind: "ConfigMap" | "Secret"): ChangeDetector<Setting> => ({
   kind,
   keep,
@@ -60,4 +83,5 @@ export const settingsOf = (kind: "ConfigMap" | "Secret"): ChangeDetector<Setting
     if (release !== null) return ofRelease(release);
     return [{ what: written - createdAt(object) < 2 ? "created" : "changed" }];
   },
+  writes: { isLogged: ({ release }) => release === null, between: writesBetween, isUnowned: () => false },
 });

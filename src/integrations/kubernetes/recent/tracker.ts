@@ -1,15 +1,17 @@
 // Detects changes in one watched collection by comparing each object with a small snapshot of it.
 import type { JsonObject } from "../../../core/json/json.ts";
 import { textAt } from "../../../core/json/json.ts";
-import type { RecentChange, RecentChangeKind } from "../../../core/ports/recent-changes.ts";
-import { lastWritten, ownerOf, writerSince } from "../../../kubernetes/writers.ts";
+import {
+  type RecentChange,
+  type RecentChangeKind,
+  recentChangesRetentionMs,
+} from "../../../core/ports/recent-changes.ts";
+import { type LastWrite, lastWritten, ownerOf, writerSince } from "../../../kubernetes/writers.ts";
 import type { Sink } from "../reflector.ts";
+import { type DetectedWrite, lastWriteOf, type WriteLog } from "./write-log.ts";
 
 /** The fields that every snapshot has. */
-export interface ObjectSnapshot {
-  /** When it was last written, in seconds. */
-  readonly written: number;
-}
+export type ObjectSnapshot = LastWrite;
 
 export interface DetectedChange extends Partial<Pick<RecentChange, "kind" | "name" | "from" | "to">> {
   readonly what: RecentChangeKind;
@@ -25,12 +27,20 @@ export interface DetectedChange extends Partial<Pick<RecentChange, "kind" | "nam
 export interface ChangeDetector<K extends ObjectSnapshot> {
   readonly kind: string;
   /** Takes the snapshot, or returns null to ignore the object. */
-  readonly keep: (object: JsonObject) => K | null;
+  readonly keep: (object: JsonObject, before: K | undefined) => K | null;
   readonly created: (now: K) => readonly DetectedChange[];
   readonly changed: (before: K, now: K) => readonly DetectedChange[];
   readonly deleted: (before: K) => readonly DetectedChange[];
   /** The last change of an object that existed before the watch began, as far as the object shows it. */
   readonly found: (now: K, object: JsonObject) => readonly DetectedChange[];
+  /** For the log of writes. Absent: this kind has none. */
+  readonly writes?: {
+    readonly isLogged: (now: K) => boolean;
+    /** `isFresh`: the previous write was a moment ago, so its manager can have written again without a trace. */
+    readonly between: (before: K, now: K, object: JsonObject, isFresh: boolean) => readonly DetectedWrite[];
+    /** Whether a deletion is logged if only a list shows it, without the metadata that names the object's owner. */
+    readonly isUnowned: (before: K) => boolean;
+  };
 }
 
 export interface ChangeTracker extends Sink {
@@ -46,26 +56,46 @@ export function trackChanges<K extends ObjectSnapshot>(
   detector: ChangeDetector<K>,
   add: Add,
   now: () => number,
+  writeLog: WriteLog,
 ): ChangeTracker {
   const kept = new Map<string, K>();
   let named: Set<string> | null = null;
   let [isFirst, isForbidden, isRefused] = [true, false, false];
   let listingSince = 0;
   let gaplessSince: number | null = null;
-  /** `before` is the time of the previous write, in seconds. */
-  const report = (detected: readonly DetectedChange[], object: JsonObject, before: number): void => {
+  const report = (detected: readonly DetectedChange[], object: JsonObject, before: LastWrite): void => {
     if (detected.length === 0) return;
     const writer = writerSince(object, before);
     const written = lastWritten(object);
     // A list reports changes that happened earlier; a watch reports them at once.
-    const at = named !== null && written > before ? Math.min(written * 1_000, now()) : now();
+    const at = named !== null && (isFirst || written > before.written) ? Math.min(written * 1_000, now()) : now();
     for (const { isByItself, field, ...one } of detected) {
       const by = writer.by ?? (field === undefined ? null : ownerOf(object, field));
       add({ ...placeIn(keyOf(object)), at, ...(isByItself ? nobody : { ...writer, by }), ...one });
     }
   };
-  const reportDeleted = (key: string, before: K): void => {
+  const logWrites = (object: JsonObject, before: K | undefined, next: K): void => {
+    const { kind, writes } = detector;
+    if (writes?.isLogged(next) !== true) return;
+    const writtenAt = next.written * 1_000;
+    const isFound = before === undefined && isFirst;
+    if (isFound && writtenAt <= now() - recentChangesRetentionMs) return;
+    const detected =
+      before === undefined
+        ? lastWriteOf(object)
+        : writes.between(before, next, object, now() - before.written * 1_000 < freshMs);
+    const isLate = named !== null && next.written > (before?.written ?? 0);
+    const at = isLate ? Math.min(writtenAt, now()) : now();
+    for (const one of detected) writeLog.add({ kind, object, at, writtenAt, isFound }, one);
+  };
+  /** `last` is null if a list showed that the object is gone. */
+  const reportDeleted = (key: string, before: K, last: JsonObject | null): void => {
     kept.delete(key);
+    const { kind, writes } = detector;
+    if (writes?.isLogged(before) === true && (last !== null || writes.isUnowned(before))) {
+      const object = last ?? { metadata: placeIn(key) };
+      writeLog.add({ kind, object, at: now(), writtenAt: before.written * 1_000, isFound: false }, deletion);
+    }
     for (const one of detector.deleted(before)) add({ ...placeIn(key), at: now(), ...nobody, ...one });
   };
   const placeIn = (key: string) => {
@@ -79,24 +109,25 @@ export function trackChanges<K extends ObjectSnapshot>(
       listingSince = now();
     },
     put(object) {
-      const next = detector.keep(object);
-      if (next === null) return;
       const key = keyOf(object);
       const before = kept.get(key);
+      const next = detector.keep(object, before);
+      if (next === null) return;
+      logWrites(object, before, next);
       kept.set(key, next);
       named?.add(key);
-      if (before !== undefined) report(detector.changed(before, next), object, before.written);
-      else if (isFirst) report(detector.found(next, object), object, next.written - 1);
-      else report(detector.created(next), object, 0);
+      if (before !== undefined) report(detector.changed(before, next), object, before);
+      else if (isFirst) report(detector.found(next, object), object, { written: next.written, writers: "" });
+      else report(detector.created(next), object, { written: 0, writers: "" });
     },
     remove(object) {
       const key = keyOf(object);
       const before = kept.get(key);
-      if (before !== undefined) reportDeleted(key, before);
+      if (before !== undefined) reportDeleted(key, before, object);
     },
     listed() {
       if (isRefused) return;
-      for (const [key, before] of kept) if (named?.has(key) === false) reportDeleted(key, before);
+      for (const [key, before] of kept) if (named?.has(key) === false) reportDeleted(key, before, null);
       named = null;
       [isFirst, isForbidden] = [false, false];
       gaplessSince = listingSince;
@@ -117,6 +148,9 @@ export function trackChanges<K extends ObjectSnapshot>(
   };
 }
 
+/** The rest of the second that managedFields cut off, and the way of the event. */
+const freshMs = 3_000;
+const deletion: DetectedWrite = { what: "deleted", by: null, paths: [], isExact: true };
 const nobody = { by: null, request: null };
 
 /** No name in Kubernetes holds a slash. Copied, since a joined text keeps its parts in memory too. */

@@ -28,9 +28,11 @@ const rollouts: Watched = { resource: "rollouts", group: "argoproj.io", kinds: [
 export async function visibleChanges(
   reviews: SubjectReviews,
   seen: SeenChanges,
-  { namespace, about }: ChangesQuery,
+  { namespace, about, writes }: ChangesQuery,
   withRollouts = false,
 ): Promise<SeenChanges | Refusal> {
+  // Watches ask at every change of a status, and mostly there is nothing.
+  if (writes && seen.changes.length === 0) return seen;
   const asked = [...watched, ...(withRollouts ? [rollouts] : [])].filter(
     ({ resource, kinds }) =>
       (about === undefined || about.some((one) => kinds.includes(one.kind))) &&

@@ -1,9 +1,13 @@
 // Detects changes of workloads: images, pod template, replicas and pauses. Status changes are ignored.
 import { createHash } from "node:crypto";
 import { at, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { helmReleaseOf } from "../../../kubernetes/gitops/claimed-owners.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
-import { createdAt, lastWritten } from "../../../kubernetes/writers.ts";
+import { appKindOfManager } from "../../../kubernetes/manager-names.ts";
+import { createdAt, lastWritten, ownerAt, writerSince, writersIn, writesOf } from "../../../kubernetes/writers.ts";
+import { changedFields, type FieldHashes, hashFields } from "./fields.ts";
 import type { ChangeDetector, DetectedChange, ObjectSnapshot } from "./tracker.ts";
+import { type DetectedWrite, isBookkeeping } from "./write-log.ts";
 
 interface Workload extends ObjectSnapshot {
   /** Increases with changes of the spec, not of the status. */
@@ -17,21 +21,72 @@ interface Workload extends ObjectSnapshot {
   readonly restartAt?: string;
   /** A short digest of the pod template. */
   readonly template: string;
+  /** In seconds. An object that is created again begins its generations again. */
+  readonly created: number;
+  readonly specFields: FieldHashes;
+  readonly metadataFields: FieldHashes;
+  readonly isOwned: boolean;
 }
 
-function keep(object: JsonObject): Workload {
+/** Most events are about the status, and leave the spec's hashes as they are. */
+function keep(object: JsonObject, before: Workload | undefined): Workload {
+  const written = lastWritten(object);
+  const created = createdAt(object);
+  const generation = numberAt(object, 0, "metadata", "generation");
+  const ofMetadata = { written, writers: writersIn(object, written), metadataFields: hashFields(metadataOf(object)) };
+  if (before?.generation === generation && before.created === created) return { ...before, ...ofMetadata };
   const template = mapAt(object, "spec", "template");
   const containers = [...listAt(template, "spec", "initContainers"), ...listAt(template, "spec", "containers")];
   return {
-    written: lastWritten(object),
-    generation: numberAt(object, 0, "metadata", "generation"),
+    ...ofMetadata,
+    created,
+    generation,
     replicas: numberAt(object, -1, "spec", "replicas"),
     isPaused: at(object, "spec", "paused") === true,
     images: containers.map((one) => textAt(one, "image")),
     restartedAt: textAt(template, "metadata", "annotations", "kubectl.kubernetes.io/restartedAt"),
     ...(at(object, "spec", "restartAt") === undefined ? {} : { restartAt: textAt(object, "spec", "restartAt") }),
     template: createHash("sha256").update(JSON.stringify(template)).digest("base64").slice(0, 8),
+    specFields: hashFields(specOf(object)),
+    isOwned: hasOwner(object),
   };
+}
+
+const specOf = (object: JsonObject): JsonObject => ({ spec: mapAt(object, "spec") });
+
+function metadataOf(object: JsonObject): JsonObject {
+  const annotations = Object.entries(mapAt(object, "metadata", "annotations")).filter(([key]) => !isBookkeeping(key));
+  return { metadata: { labels: mapAt(object, "metadata", "labels"), annotations: Object.fromEntries(annotations) } };
+}
+
+const hasOwner = (object: JsonObject): boolean =>
+  listAt(object, "metadata", "ownerReferences").length > 0 ||
+  helmReleaseOf(object) !== null ||
+  writesOf(object).some((one) => appKindOfManager(textAt(one, "manager")) !== null);
+
+/** Whoever sets a field takes it over, which names even the writers that leave no time, as through `scale`. */
+function writesBetween(
+  before: Workload,
+  now: Workload,
+  object: JsonObject,
+  isFresh: boolean,
+): readonly DetectedWrite[] {
+  const isSameMetadata = before.metadataFields.join() === now.metadataFields.join();
+  const fields = [
+    ...(before.specFields === now.specFields ? [] : changedFields(before.specFields, specOf(object))),
+    ...(isSameMetadata ? [] : changedFields(before.metadataFields, metadataOf(object))),
+  ];
+  if (fields.length === 0) return [];
+  const again = isFresh && !now.writers.includes("\n") ? now.writers || null : null;
+  const owners = fields.map(({ path, how }) => (how === "set" ? ownerAt(object, path) : null));
+  const writer = writerSince(object, before).by ?? owners.find((one) => one !== null) ?? null;
+  const byWriter = Map.groupBy(fields, ({ how }, index) => owners[index] ?? writer ?? (how === "list" ? again : null));
+  return [...byWriter].map(([by, own]) => {
+    const paths = own.map(({ path }) => path);
+    const isScaled = paths.some((path) => path.join() === "f:spec,f:replicas");
+    const replicas = isScaled ? { from: String(before.replicas), to: String(now.replicas) } : {};
+    return { what: "changed", by, paths, isExact: true, ...replicas };
+  });
 }
 
 function changed(before: Workload, now: Workload): readonly DetectedChange[] {
@@ -69,4 +124,5 @@ export const workloadsOf = (kind: string): ChangeDetector<Workload> => ({
   created: ({ images }) => [{ what: "created", to: images.map(brief).join(", ") }],
   deleted: () => [{ what: "deleted" }],
   found: ({ written }, object) => [{ what: written - createdAt(object) < 2 ? "created" : "changed" }],
+  writes: { isLogged: () => true, between: writesBetween, isUnowned: ({ isOwned }) => !isOwned },
 });

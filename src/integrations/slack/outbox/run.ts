@@ -1,6 +1,7 @@
 // Runs the outbox loop: polls for due rows on a timer or a nudge, and hands them to the sender.
+
+import { within } from "../../../core/async/within.ts";
 import type { SlackSession } from "../connect.ts";
-import { within } from "../within.ts";
 import { makePace, type Pace } from "./pace.ts";
 import { makeSender, type OutboxStore, type SenderLease } from "./sender.ts";
 

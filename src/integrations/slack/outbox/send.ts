@@ -43,9 +43,11 @@ export async function send(
     checkDeadline(context, how.goesUntil) ??
     (await post(context, sending, fitted, spot));
   // On a phone nobody opens a thread for the plot.
-  const isPlot = !row.living && fitted.attachments.length === 1 && fitted.attachments[0]?.picture !== undefined;
-  const place = { channelId, threadTs: how.threadTs ?? (isPlot ? null : ts), after: ts };
-  await shareMissing(context, row, { files: fitted.attachments, place });
+  const plots = fitted.attachments.filter(({ picture }) => picture !== undefined);
+  const beside = !row.living && plots.length === 1 ? plots : [];
+  const below = fitted.attachments.filter((file) => !beside.includes(file));
+  await shareMissing(context, row, { files: beside, place: { ...spot, after: ts } });
+  await shareMissing(context, row, { files: below, place: { channelId, threadTs: how.threadTs ?? ts, after: ts } });
   return { key: row.key, channelId, ts, sentAt: before?.sentAt ?? context.reached.clock.now() };
 }
 

@@ -1,11 +1,11 @@
 // Sends outbox rows in order within Slack's rate limits. It retries during an outage, and reports dropped rows.
 
+import { within } from "../../../core/async/within.ts";
 import type { OutboxReads } from "../../../core/ports/store.ts";
 import type { OutboxListener, OutboxRow } from "../../../core/records/outbox.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import type { SlackSession } from "../connect.ts";
 import { type Failure, failureOf, failureText, isOutage } from "../failure.ts";
-import { within } from "../within.ts";
 import { afterFailure, resendAfterMs } from "./after-failure.ts";
 import type { OutgoingMessage } from "./batch.ts";
 import { InFlight } from "./in-flight.ts";

@@ -1,4 +1,6 @@
 // Shares the files of an outbox message. A file that Slack refuses is reported, and does not hold up its message.
+
+import { within } from "../../../core/async/within.ts";
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { Attachment } from "../../../core/messages/message.ts";
 import type { OutboxListener, OutboxRow } from "../../../core/records/outbox.ts";
@@ -6,7 +8,6 @@ import type { SlackSession } from "../connect.ts";
 import { failureOf, failureText, isOutage } from "../failure.ts";
 import { shareFile, uploadOf } from "../files.ts";
 import { fileAsText } from "../render/file-as-text.ts";
-import { within } from "../within.ts";
 import type { PostLocation } from "./find-posted.ts";
 
 /** `after`: the message that the files belong to. */

@@ -6,9 +6,10 @@ import type { Refusal } from "../../../core/refusal.ts";
 import { failureOf, failureText } from "../failure.ts";
 import { checkView } from "../render/check.ts";
 import type { Fitted } from "../render/fit.ts";
+import { formView } from "../render/form-view.ts";
 import { formMemo } from "../render/memo.ts";
 import { refusalMessage } from "../render/refusal.ts";
-import { answerView, formView } from "../render/views.ts";
+import { answerView } from "../render/views.ts";
 import type { SlackContext } from "./context.ts";
 import type { Trigger } from "./incoming.ts";
 import { renderForRequester, sayToAll, sayToRequester } from "./say.ts";
@@ -21,7 +22,7 @@ export async function answer(talk: SlackContext, reply: Reply, origin: Origin, t
         return;
       case "message":
         return await (reply.audience === "channel"
-          ? sayToAll(talk, reply.message, { origin, trigger })
+          ? sayToAll(talk, reply.message, { origin, trigger }, reply.announces)
           : sayToRequester(talk, reply.message, { origin, trigger }));
       case "refusal":
         return await sayToRequester(talk, refusalMessage(reply.refusal), { origin, trigger });
@@ -51,6 +52,8 @@ export function ackBody(reply: Reply): { readonly body: Record<string, unknown>;
   const rest = renderForRequester(message);
   // The files of an acknowledgement go to the asker alone.
   if (toAll && rest.attachments.length > 0) return null;
+  // An answer with a plot says where the plot went, and has to look that place up.
+  if (rest.attachments.some(({ picture }) => picture !== undefined)) return null;
   // response_type always: its default differs between acknowledgements, response_url and messages.
   return { body: { response_type: toAll ? "in_channel" : "ephemeral", text: rest.text, blocks: rest.blocks }, rest };
 }
@@ -61,24 +64,26 @@ async function openForm(
   origin: Origin,
   trigger: Trigger,
 ): Promise<void> {
-  if (trigger.triggerId !== "") {
-    const view = formView(form, formMemo(form, origin));
-    if (await openView(talk, view, trigger)) return;
-  }
+  const render = (): ModalView => formView(form, formMemo(form, origin), talk.selects.now());
+  if (trigger.triggerId !== "" && (await openOrSimpler(talk, render, trigger))) return;
   // Only a click or a slash command lets a bot open a form: a message gets a button to click.
-  const command = form.text.startsWith(form.verb) ? form.text : `${form.verb} ${form.text}`.trim();
-  const message: Message = {
-    summary: `${form.title}: open the form`,
-    parts: [
-      { kind: "text", text: [form.intro === "" ? form.title : form.intro] },
-      {
-        kind: "buttons",
-        buttons: [{ action: "run-command", label: "Open the form", style: "primary", value: command }],
-      },
-    ],
-    attachments: [],
-  };
+  const command = form.reopen ?? (form.text.startsWith(form.verb) ? form.text : `${form.verb} ${form.text}`.trim());
+  const said: Pick<Message, "summary" | "parts"> =
+    form.lacks === undefined
+      ? { summary: `${form.title}: open the form`, parts: [{ kind: "text", text: [form.intro || form.title] }] }
+      : refusalMessage(form.lacks);
+  // By the time of the click the command may be complete, as when the channel has got a service. It must not run then.
+  const action = form.lacks === undefined ? "run-command" : "open-form";
+  const button = { action, label: "Open the form", style: "primary", value: command } as const;
+  const message: Message = { ...said, parts: [...said.parts, { kind: "buttons", buttons: [button] }], attachments: [] };
   await sayToRequester(talk, message, { origin, trigger });
+}
+
+/** If Slack refuses the view's selects, it is rendered again without them. */
+async function openOrSimpler(talk: SlackContext, render: () => ModalView, trigger: Trigger): Promise<boolean> {
+  const before = talk.selects.now();
+  if (await openView(talk, render(), trigger)) return true;
+  return talk.selects.now() !== before && openView(talk, render(), trigger);
 }
 
 /** True when Slack opened it. A trigger that is too old or was used is a false, and logged. */
@@ -89,6 +94,7 @@ export async function openView(talk: SlackContext, view: ModalView, trigger: Tri
     await talk.clients.urgent.call("views.open", { trigger_id: trigger.triggerId, view });
     return true;
   } catch (error) {
+    talk.selects.failed(view, failureOf(error));
     talk.log.warn("could not open a form", { why: failureText(failureOf(error)) });
     return false;
   }

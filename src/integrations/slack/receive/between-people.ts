@@ -1,6 +1,6 @@
 // Moves a command from a direct message between people to the sender's direct messages with the bot.
 // No app can join such a conversation or see who reads it, so the bot shows nothing there to anybody but the sender.
-import { within } from "../within.ts";
+import { within } from "../../../core/async/within.ts";
 import type { SlackContext } from "./context.ts";
 import type { Incoming } from "./incoming.ts";
 

@@ -1,16 +1,18 @@
 // Handles Slack buttons and menus: vote buttons open a form for the stored request, and the rest go to the surface.
-import type { Origin, Reply } from "../../../core/ports/surface.ts";
-import { isRefusal, refuse } from "../../../core/refusal.ts";
+import type { ModalView } from "@slack/types";
+import { within } from "../../../core/async/within.ts";
+import type { Origin, Reply, VoteForm } from "../../../core/ports/surface.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { directChannelOf } from "../post.ts";
-import { answerView } from "../render/views.ts";
-import { previousPage, voteView } from "../render/vote-view.ts";
-import { within } from "../within.ts";
+import { answerView, refusalView } from "../render/views.ts";
+import { previousPage, showDetails, voteView } from "../render/vote-view.ts";
 import { answer, openView, showRefusal } from "./answer.ts";
 import type { SlackContext } from "./context.ts";
 import { handleHome } from "./home-tab.ts";
 import type { Incoming } from "./incoming.ts";
 import { askWithTimeout } from "./reply-timeout.ts";
-import { turnBack } from "./turn-page.ts";
+import { turnBack, unfold } from "./turn-page.ts";
+import { show } from "./update-view.ts";
 
 type ButtonPress = Extract<Incoming, { kind: "button" }>;
 
@@ -21,6 +23,7 @@ export async function handleButton(talk: SlackContext, press: ButtonPress): Prom
   if (press.action === "open-approve") return openVote(talk, press, "approve");
   if (press.action === "open-deny") return openVote(talk, press, "deny");
   if (press.action === previousPage) return turnBack(talk, press);
+  if (press.action === showDetails) return unfold(talk, press);
   const onHome = press.card.ts === "";
   const origin: Origin = onHome
     ? { ...press.origin, channelId: await directChannelOf(talk, press.origin.account.userId) }
@@ -41,14 +44,18 @@ async function replyOrigin(talk: SlackContext, { origin, card }: ButtonPress): P
 }
 
 async function openVote(talk: SlackContext, press: ButtonPress, choice: "approve" | "deny"): Promise<void> {
+  const opening = talk.surface.openVote(press.origin, choice, press.value, press.card);
+  try {
+    await showVote(talk, await within(talk.clock, openMs, opening, () => tooLate), press);
+  } finally {
+    // A stop waits for this task, so a refusal that comes too late to be shown is still recorded.
+    await opening;
+  }
+}
+
+async function showVote(talk: SlackContext, form: VoteForm | Refusal, press: ButtonPress): Promise<void> {
   const { origin, card, trigger } = press;
-  const form = await within(
-    talk.clock,
-    openMs,
-    talk.surface.openVote(origin, choice, press.value, card),
-    () => tooLate,
-  );
-  if (isRefusal(form)) return showRefusal(talk, form, origin, trigger);
+  if (isRefusal(form)) return showRefusalOf(talk, form, origin, press);
   const view = voteView(form, {
     kind: "vote",
     request: form.request,
@@ -57,23 +64,30 @@ async function openVote(talk: SlackContext, press: ButtonPress, choice: "approve
     token: form.token,
     channelId: origin.channelId,
     threadTs: origin.threadTs,
-    ...(form.showsFiles === true ? { page: 0, cardTs: card.ts } : {}),
+    cardTs: card.ts,
+    ...(card.isPrivate === true ? { privateValue: press.value } : {}),
   });
-  if (!(await openView(talk, view, trigger)))
+  if (!(await showView(talk, view, press)))
     await answer(talk, { kind: "refusal", refusal: tooLate }, origin, { ...trigger, triggerId: "" });
 }
 
-const tooLate = refuse(
-  "busy",
-  "The form could not be opened in time.",
-  "Nothing was recorded. Press the button again.",
-);
+/** Slack opens no form over another one, so a button in a form replaces that form. */
+function showView(talk: SlackContext, view: ModalView, { view: open, trigger }: ButtonPress): Promise<boolean> {
+  return open === undefined ? openView(talk, view, trigger) : show(talk, open.id, view);
+}
+
+async function showRefusalOf(talk: SlackContext, refusal: Refusal, origin: Origin, press: ButtonPress): Promise<void> {
+  if (press.view !== undefined && (await show(talk, press.view.id, refusalView(refusal)))) return;
+  await showRefusal(talk, refusal, origin, press.trigger);
+}
+
+const tooLate = refuse("busy", "The form could not be opened in time.", "No vote was cast. Press the button again.");
 
 /** On the Home tab there is no conversation to answer in: a modal shows the answer. */
 async function answerOnHome(talk: SlackContext, reply: Reply, origin: Origin, press: ButtonPress): Promise<void> {
-  if (reply.kind === "refusal") return showRefusal(talk, reply.refusal, origin, press.trigger);
+  if (reply.kind === "refusal") return showRefusalOf(talk, reply.refusal, origin, press);
   if (reply.kind === "message" && press.trigger.triggerId !== "") {
-    if (await openView(talk, answerView("Answer", reply.message), press.trigger)) return;
+    if (await showView(talk, answerView("Answer", reply.message), press)) return;
   }
   await answer(talk, reply, origin, press.trigger);
 }

@@ -1,6 +1,7 @@
 // Handles slash commands: a fast answer goes in the acknowledgement, and a slow one follows it.
+
+import { within } from "../../../core/async/within.ts";
 import type { CommandInput } from "../../../core/ports/surface.ts";
-import { within } from "../within.ts";
 import { ackBody, answer } from "./answer.ts";
 import type { Ack, InboundService } from "./context.ts";
 import type { Incoming } from "./incoming.ts";
@@ -28,8 +29,9 @@ export async function handleCommand(
   const early =
     ready === null ? null : ((await atOnce(ready)) ?? (await within(talk.clock, readyWithinMs, ready, () => null)));
   const said = early === null || trigger.isMoved === true ? null : ackBody(early);
-  if (said !== null && talk.takenBlocks.hasAll(said.rest.blocks)) {
-    await ack(said.body);
+  const blocks = said === null ? null : talk.blockSupport.forAck(said.rest.blocks);
+  if (said !== null && blocks !== null) {
+    await ack({ ...said.body, blocks });
     if (said.rest.attachments.length > 0) works.start("files", () => sendFiles(talk, said.rest, origin));
     return;
   }

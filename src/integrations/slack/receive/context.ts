@@ -4,13 +4,14 @@ import type { Clock } from "../../../core/ports/clock.ts";
 import type { Log } from "../../../core/ports/log.ts";
 import type { Surface } from "../../../core/ports/surface.ts";
 import type { BackgroundTasks } from "../background-tasks.ts";
+import type { BlockSupport } from "../block-support.ts";
 import type { Clients } from "../clients.ts";
 import type { FileAccess } from "../files.ts";
 import type { OwnPosts } from "../own-posts.ts";
 import type { ReplyPriority } from "../priority.ts";
 import type { Responded } from "../respond.ts";
 import type { Seen } from "../seen.ts";
-import type { TakenBlocks } from "../taken-blocks.ts";
+import type { SelectSupport } from "../select-support.ts";
 import type { SlackWorkspace } from "../workspace.ts";
 
 export interface SlackContext {
@@ -25,7 +26,8 @@ export interface SlackContext {
   /** The slash command without its slash. */
   readonly command: string;
   readonly ownPosts: OwnPosts;
-  readonly takenBlocks: TakenBlocks;
+  readonly blockSupport: BlockSupport;
+  readonly selects: SelectSupport;
   readonly peopleFirst: ReplyPriority;
   /** The direct message channel with a person. */
   directChannel(userId: string): Promise<string>;

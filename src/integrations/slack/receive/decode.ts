@@ -1,15 +1,16 @@
 // Decodes any Slack payload into an `Incoming` value, and flags senders from other workspaces. Pure.
 
 import type { Json } from "../../../core/json/json.ts";
-import { at, isJsonObject, listAt, textAt } from "../../../core/json/json.ts";
+import { at, isJsonObject, textAt } from "../../../core/json/json.ts";
 import type { SlackAccount } from "../../../core/person.ts";
 import { dayMs } from "../../../core/time/duration.ts";
-import { actionOf } from "../render/controls.ts";
+import { pressOf } from "../render/controls.ts";
 import type { SlackWorkspace } from "../workspace.ts";
 import { chatMessage } from "./chat-message.ts";
 import { decodeEvent } from "./decode-event.ts";
-import { decodeFile, sourceMessage } from "./decode-message.ts";
-import type { FileRef, Incoming, Trigger } from "./incoming.ts";
+import { decodeFormChange, decodeSubmission, decodeSuggestion } from "./decode-form.ts";
+import { sourceMessage } from "./decode-message.ts";
+import type { Incoming, Trigger } from "./incoming.ts";
 
 export const shortcuts = {
   applyMessage: "apply_manifest",
@@ -33,7 +34,9 @@ export function decode(body: Json, home: SlackWorkspace): Incoming {
     return { kind: "foreign", userId, trigger };
   switch (type) {
     case "block_actions":
-      return decodeButton(body, home, trigger);
+      return decodeFormChange(body, userId, trigger) ?? decodeButton(body, home, trigger);
+    case "block_suggestion":
+      return decodeSuggestion(body, userId);
     case "view_submission":
       return decodeSubmission(body, userId, trigger);
     case "message_action":
@@ -100,12 +103,12 @@ function decodeCommand(body: Json, home: SlackWorkspace): Incoming {
 function decodeButton(body: Json, home: SlackWorkspace, trigger: Trigger): Incoming {
   const userId = textAt(body, "user", "id");
   const pressed = at(body, "actions", 0);
-  const action = actionOf(textAt(pressed, "action_id"));
-  if (action === null) return ignored("action that is not the bot's");
+  const given = textAt(pressed, "value") || textAt(pressed, "selected_option", "value");
+  const press = pressOf(textAt(pressed, "action_id"), given);
+  if (press === null) return ignored("action that is not the bot's");
   const channelId = textAt(body, "container", "channel_id") || textAt(body, "channel", "id");
   const ts = textAt(body, "container", "message_ts") || textAt(body, "message", "ts");
   const threadTs = textAt(body, "message", "thread_ts") || textAt(body, "container", "thread_ts");
-  const value = textAt(pressed, "value") || textAt(pressed, "selected_option", "value");
   const place = ts === "" ? `home:${textAt(body, "view", "id")}` : `${channelId}:${ts}`;
   const key = `action:${home.teamId}:${place}:${userId}:${textAt(pressed, "action_id")}:${textAt(pressed, "action_ts") || trigger.triggerId}`;
   const origin = {
@@ -117,32 +120,9 @@ function decodeButton(body: Json, home: SlackWorkspace, trigger: Trigger): Incom
   } as const;
   const view = { id: textAt(body, "view", "id"), metadata: textAt(body, "view", "private_metadata") };
   const inModal = textAt(body, "view", "type") === "modal" ? { view } : {};
-  return { kind: "button", origin, action, value, card: { channelId, ts }, trigger, ...inModal };
-}
-
-function decodeSubmission(body: Json, userId: string, trigger: Trigger): Incoming {
-  const viewId = textAt(body, "view", "id");
-  const values = new Map<string, { text: string; files: readonly FileRef[] }>();
-  for (const [blockId, elements] of entries(at(body, "view", "state", "values"))) {
-    for (const [, element] of entries(elements)) {
-      const picked = textAt(element, "value") || textAt(element, "selected_option", "value");
-      values.set(blockId, {
-        text: picked || textAt(element, "selected_conversation"),
-        files: listAt(element, "files").flatMap(decodeFile),
-      });
-    }
-  }
-  return {
-    kind: "submission",
-    userId,
-    viewId,
-    // Id and hash stay the same when a submission was answered with errors and is submitted again: the trigger tells.
-    deliveryKey: `view:${viewId}:${textAt(body, "view", "hash")}:${trigger.triggerId}`,
-    callbackId: textAt(body, "view", "callback_id"),
-    metadata: textAt(body, "view", "private_metadata"),
-    values,
-    trigger,
-  };
+  const isPrivate = ts === "" || at(body, "container", "is_ephemeral") === true;
+  const card = { channelId, ts, ...(isPrivate ? { isPrivate } : {}) };
+  return { kind: "button", origin, ...press, card, trigger, ...inModal };
 }
 
 function decodeMessageShortcut(body: Json, home: SlackWorkspace, trigger: Trigger): Incoming {
@@ -215,10 +195,6 @@ function isForeign(homeOfPerson: string, { teamId, organisation }: Place, home: 
   // The workspace may have joined the organisation since the start.
   const isOnGrid = home.enterpriseId !== null || (organisation !== "" && teamId === home.teamId);
   return !isOnGrid || (home.enterpriseId !== null && organisation !== "" && organisation !== home.enterpriseId);
-}
-
-function entries(value: Json | undefined): readonly (readonly [string, Json])[] {
-  return typeof value === "object" && value !== null && !Array.isArray(value) ? Object.entries(value) : [];
 }
 
 const ignored = (because: string): Incoming => ({ kind: "ignored", because });

@@ -1,4 +1,5 @@
 // Converts a submitted Slack form into the equivalent command.
+import type { FormValues } from "../../../core/ports/surface.ts";
 import type { FormMemo } from "../render/memo.ts";
 import { blockIds } from "../render/views.ts";
 import { asLine, checkExactValue, quoted } from "./form-value.ts";
@@ -42,4 +43,17 @@ export function formInput(memo: FormMemo, values: Values): FormInput {
   if (memo.token !== undefined) words.push(`--token ${quoted(memo.token)}`);
   const text = words.join(" ");
   return file === null ? { kind: "text", text, document } : { kind: "file", text, file };
+}
+
+/** Of a form with `byParams`. What was typed beside a picker goes before what was picked. */
+export function formValues(memo: FormMemo, values: Values): FormValues {
+  const textOf = (name: string): string => values.get(name)?.text ?? "";
+  return Object.fromEntries(memo.fields.map(([name]) => [name, textOf(blockIds.typedOf(name)).trim() || textOf(name)]));
+}
+
+/** The fields whose chosen option was listed for another target than the one that is chosen now. */
+export function outdatedFields({ listedFor = [] }: FormMemo, values: FormValues): readonly string[] {
+  return listedFor
+    .filter(({ field, of, value }) => values[field] !== "" && values[of] !== value)
+    .map((one) => one.field);
 }

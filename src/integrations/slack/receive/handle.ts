@@ -11,6 +11,7 @@ import type { Ack, InboundService } from "./context.ts";
 import { decode } from "./decode.ts";
 import { needsIncidentChannel } from "./decode-event.ts";
 import { decodeTimelineEvent } from "./decode-timeline-event.ts";
+import { handleSuggestion, reloadForm } from "./form-pickers.ts";
 import { handleHome } from "./home-tab.ts";
 import type { Incoming, Trigger } from "./incoming.ts";
 import { handleAboutMessage, handleApplyMessage, handleMessage } from "./message.ts";
@@ -28,6 +29,7 @@ export async function handle(receiveContext: InboundService, body: Json, ack: Ac
     return ack();
   }
   if (decoded.kind === "foreign") return refuseForeign(receiveContext, decoded, ack);
+  if (decoded.kind === "suggestion") return handleSuggestion(talk, decoded, ack);
   // A repetition is acknowledged, so that Slack stops repeating it, and does nothing.
   if (!receiveContext.seen.first(keyOf(decoded), talk.clock.now())) return ack();
   const incoming = isInDirectMessage(decoded) ? await movedToBot(talk, decoded) : decoded;
@@ -61,7 +63,7 @@ function forwardTimelineEvent({ talk, works }: InboundService, body: Json): void
     talk.log.warn("too many requests at once: a payload was refused", { kind: event.kind });
 }
 
-type Later = Exclude<Incoming, { kind: "ignored" | "foreign" | "command" | "submission" }>;
+type Later = Exclude<Incoming, { kind: "ignored" | "foreign" | "suggestion" | "command" | "submission" }>;
 
 /** A message has no trigger, so it can only be answered in its conversation. */
 function whereTo(incoming: Extract<Later, { origin: Origin }>): readonly [Origin, Trigger] {
@@ -79,6 +81,8 @@ async function handleAfterAck(receiveContext: InboundService, incoming: Later): 
       return handleAboutMessage(talk, incoming);
     case "new-request":
       return openNewRequest(talk, incoming);
+    case "form-change":
+      return reloadForm(talk, incoming);
     case "button":
       return handleButton(talk, incoming);
     case "home":
@@ -97,7 +101,7 @@ async function handleAfterAck(receiveContext: InboundService, incoming: Later): 
   }
 }
 
-function keyOf(incoming: Exclude<Incoming, { kind: "ignored" | "foreign" }>): string {
+function keyOf(incoming: Exclude<Incoming, { kind: "ignored" | "foreign" | "suggestion" }>): string {
   return "origin" in incoming ? incoming.origin.deliveryKey : incoming.deliveryKey;
 }
 

@@ -1,4 +1,5 @@
 // The types of decoded Slack payloads. Anything else is `ignored`, with a reason.
+import type { Json } from "../../../core/json/json.ts";
 import type { ChatMessage } from "../../../core/ports/incident-channels.ts";
 import type { CardOrigin, Origin } from "../../../core/ports/surface.ts";
 
@@ -77,7 +78,26 @@ export type Incoming =
       readonly callbackId: string;
       readonly metadata: string;
       readonly values: Values;
+      /** As Slack has it, with the person's input. */
+      readonly view: Json;
       readonly trigger: Trigger;
+    }
+  /** A person chose a value that other fields of the form depend on. */
+  | {
+      readonly kind: "form-change";
+      readonly userId: string;
+      readonly view: { readonly id: string; readonly hash: string };
+      readonly deliveryKey: string;
+      readonly metadata: string;
+      readonly values: Values;
+    }
+  /** A person opened an external select, or typed in it. */
+  | {
+      readonly kind: "suggestion";
+      readonly userId: string;
+      readonly metadata: string;
+      readonly field: string;
+      readonly query: string;
     }
   | { readonly kind: "home"; readonly userId: string; readonly deliveryKey: string }
   | {

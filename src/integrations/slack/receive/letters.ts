@@ -9,6 +9,8 @@ const anyEmoji = ":emoji:";
 /** The closing colon stays, since it may open the next name: in `12:30:warning:` nobody can tell which pair is the emoji. */
 const shortcode = /:[a-z0-9_+-]+(?=:)/g;
 
+const shownKeys = ["text", "value", "url", "user_id", "title", "caption"];
+
 /** The letters and digits that a message shows, without what Slack rewrites by itself: emoji, spaces and markup. */
 export function leafLetters(message: Json): string {
   return textOf(at(message, "blocks"))
@@ -24,10 +26,14 @@ function textOf(value: Json | undefined): string {
   if (typeof value !== "object" || value === null) return "";
   const type = at(value, "type");
   if (type === "emoji") return anyEmoji;
-  const texts = Object.entries(value).map(([key, item]) => {
-    if (typeof item !== "string") return textOf(item);
-    if (key !== "text" && key !== "value" && key !== "url" && key !== "user_id") return "";
-    return type === "text" ? item : `|${item}|`;
-  });
+  // Slack may return the keys in another order.
+  const texts = Object.keys(value)
+    .sort()
+    .map((key) => {
+      const item = at(value, key);
+      if (typeof item !== "string") return textOf(item);
+      if (!shownKeys.includes(key)) return "";
+      return type === "text" ? item : `|${item}|`;
+    });
   return texts.join("");
 }

@@ -8,6 +8,7 @@ import type { SlackContext } from "./context.ts";
 import { deliveryOf } from "./decode.ts";
 import type { FileRef, Incoming } from "./incoming.ts";
 import { askWithTimeout, withReplyTimeout } from "./reply-timeout.ts";
+import { withThreadStatus } from "./thread-status.ts";
 
 type Message = Extract<Incoming, { kind: "message" }>;
 
@@ -20,9 +21,9 @@ export async function handleMessage(talk: SlackContext, incoming: Message): Prom
   const document = await documentOf(talk, { text: fenced, files, authorUserId: origin.account.userId }, text);
   if (isRefusal(document)) return answer(talk, { kind: "refusal", refusal: document }, origin, noTrigger);
   const ask = () => talk.surface.command({ origin: { ...origin, deliveryKey }, text, document, message });
-  const reply = await askWithTimeout(talk, { origin, trigger: noTrigger }, ask);
+  const reply = await withThreadStatus(talk, origin, askWithTimeout(talk, { origin, trigger: noTrigger }, ask));
   // The command ran under the original message's key, so what it did before the edit is not repeated.
-  const isTaken = isEdited && reply.kind === "nothing";
+  const isTaken = isEdited && reply.kind === "nothing" && reply.isAnnounced !== true;
   await answer(talk, isTaken ? { kind: "refusal", refusal: takenBefore(reply.waiting) } : reply, origin, noTrigger);
 }
 

@@ -1,8 +1,8 @@
 // Limits how long a command may take, and defines the refusals for a timeout, a shutdown and overload.
 
+import { within } from "../../../core/async/within.ts";
 import type { Reply } from "../../../core/ports/surface.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
-import { within } from "../within.ts";
 import type { SlackContext } from "./context.ts";
 import { type Question, sendTransientNotice } from "./say.ts";
 import { namingSlowSources } from "./still-waiting.ts";

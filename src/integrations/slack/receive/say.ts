@@ -1,13 +1,16 @@
 // Sends an answer to the requester alone, by the first route that Slack accepts, or to the whole conversation.
+
+import { within } from "../../../core/async/within.ts";
+import type { RequestId } from "../../../core/ids.ts";
 import { code, type Message, type Span, type Text } from "../../../core/messages/message.ts";
-import type { Origin } from "../../../core/ports/surface.ts";
+import { voteValuesOf, withoutButtonTokens } from "../../../core/messages/vote-buttons.ts";
+import type { CardOrigin, Origin } from "../../../core/ports/surface.ts";
 import { failureOf, failureText } from "../failure.ts";
 import { directChannelOf, directMessageRetryMs, ephemeralArguments, postOnce, retryOptionsOf } from "../post.ts";
 import { checkBlocks } from "../render/check.ts";
 import { type Fitted, fit, messageBudget, privateBudget } from "../render/fit.ts";
 import { retrySlackCall } from "../retry.ts";
 import { sanitizeMessage } from "../sanitize.ts";
-import { within } from "../within.ts";
 import type { SlackContext } from "./context.ts";
 import type { Trigger } from "./incoming.ts";
 import { sendFiles, shareFiles } from "./send-files.ts";
@@ -76,7 +79,6 @@ async function sayByUrl(talk: SlackContext, message: Message, { origin, trigger 
   const body = { response_type: "ephemeral", replace_original: false, text, blocks, ...threadOf(origin) };
   const responded = await talk.respond(trigger.responseUrl, body);
   if (responded !== "taken") return responded === "unknown" ? "unknown" : "not";
-  talk.takenBlocks.add(blocks);
   return fitted;
 }
 
@@ -104,17 +106,33 @@ async function sayEphemeral(
 
 async function sayDirectly(talk: SlackContext, message: Message, { account, deliveryKey }: Origin): Promise<Fitted> {
   const channelId = await directChannelOf(talk, account.userId);
-  const fitted = renderForRequester(message);
-  await postOnce(talk, fitted, {
+  const fitted = renderForRequester(withoutButtonTokens(message));
+  const ts = await postOnce(talk, fitted, {
     channelId,
     threadTs: null,
     key: `answer:${deliveryKey}`,
     forMs: directMessageRetryMs,
   });
+  await reportVoteButtons(talk, message, { channelId, ts });
   return fitted;
 }
 
-export async function sayToAll(talk: SlackContext, message: Message, question: Question): Promise<void> {
+async function reportVoteButtons(
+  talk: SlackContext,
+  message: Message,
+  place: CardOrigin,
+  announces?: RequestId,
+): Promise<void> {
+  const values = voteValuesOf(message);
+  if (values.length > 0) await talk.surface.answerPosted(place, values, announces);
+}
+
+export async function sayToAll(
+  talk: SlackContext,
+  message: Message,
+  question: Question,
+  announces?: RequestId,
+): Promise<void> {
   if (question.trigger.isMoved === true)
     return sayToRequester(
       talk,
@@ -128,7 +146,7 @@ export async function sayToAll(talk: SlackContext, message: Message, question: Q
     hasPlot(message) &&
     (await talk.surface.incidentChannels?.isIncidentChannel(channelId)) === true;
   const toAll = hasPlot(message) && !isInChannel ? withNote(message, ["The plot follows in this thread."]) : message;
-  const fitted = checked(fit(sanitizeMessage(toAll), messageBudget));
+  const fitted = checked(fit(sanitizeMessage(withoutButtonTokens(toAll)), messageBudget));
   let ts: string;
   try {
     ts = await postOnce(talk, fitted, { channelId, threadTs, key: `answer:${deliveryKey}`, forMs: forAllMs });
@@ -143,6 +161,7 @@ export async function sayToAll(talk: SlackContext, message: Message, question: Q
         : ["Only you see this. Slack did not post it for everybody: ", code(failureText(failure)), "."];
     return sayToRequester(talk, withNote(message, why), question);
   }
+  await reportVoteButtons(talk, message, { channelId, ts }, announces);
   await shareFiles(talk, fitted, { channelId, threadTs: isInChannel ? null : (threadTs ?? ts), deliveryKey });
 }
 

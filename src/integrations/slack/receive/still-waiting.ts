@@ -1,9 +1,9 @@
 // Sends a "still waiting" line that names a slow data source while a command runs. The answer follows as usual.
 
 import { type OnWait, watchWaits } from "../../../core/async/waiting.ts";
+import { within } from "../../../core/async/within.ts";
 import { type Message, message } from "../../../core/messages/message.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
-import { within } from "../within.ts";
 
 /** With its way to Slack, the line is there within a second of the command. */
 const quietMs = 700;

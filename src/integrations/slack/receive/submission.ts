@@ -1,18 +1,21 @@
 // Handles submitted Slack forms: shows the answer in the form within three seconds, or "In progress" until then.
 import type { ModalView } from "@slack/types";
+import { within } from "../../../core/async/within.ts";
 import { message } from "../../../core/messages/message.ts";
 import type { CommandInput, Document, Form, Origin, Reply } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { authorsOf, readFile } from "../files.ts";
 import { shorten } from "../render/controls.ts";
-import { formMemo, readFormMemo, readVoteMemo } from "../render/memo.ts";
-import { answerView, blockIds, callbacks, formView, refusalView } from "../render/views.ts";
+import { formView } from "../render/form-view.ts";
+import { type FormMemo, formMemo, readFormMemo, readVoteMemo } from "../render/memo.ts";
+import { withErrors } from "../render/submitted-view.ts";
+import { answerView, blockIds, callbacks, refusalView } from "../render/views.ts";
 import { sanitizeText } from "../sanitize.ts";
-import { within } from "../within.ts";
 import { answer } from "./answer.ts";
 import type { Ack, InboundService, SlackContext } from "./context.ts";
 import { accountOf } from "./decode.ts";
-import { type FormInput, formInput } from "./form-input.ts";
+import { type FormInput, formInput, formValues, outdatedFields } from "./form-input.ts";
+import { refreshHomeAfterVote } from "./home-tab.ts";
 import type { FileRef, Incoming } from "./incoming.ts";
 import { overloadRefusal, withReplyTimeout } from "./reply-timeout.ts";
 import { turnForward } from "./turn-page.ts";
@@ -20,12 +23,17 @@ import { ackMs, inProgressView, show } from "./update-view.ts";
 
 type Submission = Extract<Incoming, { kind: "submission" }>;
 
+/** Only the acknowledgement can close a form, so a vote may take more of Slack's three seconds. */
+const voteAckMs = 1_800;
+
 /** The pending reply to a submission, and how to show it. */
 interface Outcome {
   readonly reply: Promise<Reply>;
   readonly origin: Origin;
   /** The field under which a refusal is shown; null replaces the form with it. */
   readonly fieldOf: (refusal: Refusal) => string | null;
+  /** A slow refusal brings the form back with its input. */
+  readonly byParams?: true;
   /** The submitted manifest, for a follow-up form about it. */
   readonly manifest?: { readonly text: string | null; readonly file: FileRef | null };
 }
@@ -37,7 +45,9 @@ export async function handleSubmission({ talk, works }: InboundService, incoming
     submit(talk, incoming, async (response) => {
       await ack(response);
       acknowledged.resolve();
-    }).finally(acknowledged.resolve),
+    })
+      .finally(acknowledged.resolve)
+      .then(() => refreshHomeAfterVote(talk, incoming)),
   );
   if (!started) return ack({ response_action: "update", view: refusalView(overloadRefusal) });
   return acknowledged.promise;
@@ -49,22 +59,38 @@ async function submit(talk: SlackContext, incoming: Submission, ack: Ack): Promi
   if (begun === null) return ack();
   if ("errors" in begun) return ack({ response_action: "errors", errors: begun.errors });
   const { reply, origin, fieldOf } = begun;
-  const next = (form: Form): ModalView => nextForm(form, begun);
+  const next = (form: Form): ModalView => nextForm(talk, form, begun);
   talk.peopleFirst.during(reply);
-  const early = await within(talk.clock, ackMs, reply, () => null);
+  const early = await within(talk.clock, incoming.callbackId === callbacks.vote ? voteAckMs : ackMs, reply, () => null);
   if (early !== null) {
     if (early.kind === "form") return ack({ response_action: "update", view: next(early.form) });
-    await ack(ackFor(early, fieldOf, titleOf(incoming)));
-    const isShown = early.kind === "refusal" || (early.kind === "message" && early.audience === "asker");
+    const isShown = early.kind === "refusal" || fitsInForm(early, begun);
+    await ack(isShown ? ackFor(early, fieldOf, titleOf(incoming)) : { response_action: "clear" });
     if (!isShown) await answer(talk, early, origin, incoming.trigger);
     return;
   }
   await ack({ response_action: "update", view: inProgressView() });
   const late = await withReplyTimeout(talk, reply);
-  const view = viewFor(late, titleOf(incoming), next);
+  const errors = late.kind === "refusal" && begun.byParams ? errorsOf(late.refusal, fieldOf) : null;
+  const isElsewhere = late.kind === "message" && !fitsInForm(late, begun);
+  const answered = isElsewhere ? null : viewFor(late, titleOf(incoming), next);
+  const view = errors === null ? answered : withErrors(incoming.view, errors);
   const isShown = await show(talk, incoming.viewId, view ?? answerView("Taken", taken));
   // What the form can't show is said as other answers are, also where it was closed meanwhile.
   if (view === null || !isShown) await answer(talk, late, origin, { ...incoming.trigger, triggerId: "" });
+}
+
+/** A form can't carry the files of a read, such as a long log or a plot. */
+function fitsInForm(reply: Reply, { byParams }: Outcome): boolean {
+  return reply.kind === "message" && reply.audience === "asker" && !(byParams && reply.message.attachments.length > 0);
+}
+
+/** Field → text; null if the refusal replaces the form. */
+function errorsOf(refusal: Refusal, fieldOf: Outcome["fieldOf"]): Readonly<Record<string, string>> | null {
+  const field = fieldOf(refusal);
+  if (field === null) return null;
+  const texts = refusal.atFields ?? { [field]: `${refusal.message} ${refusal.hint}`.trim() };
+  return Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, shorten(sanitizeText(text), 1_000)]));
 }
 
 /** The view that replaces the form; null if the answer goes to the channel. */
@@ -79,11 +105,11 @@ const titleOf = ({ callbackId }: Submission): string => (callbackId === callback
 
 function ackFor(reply: Reply, fieldOf: Outcome["fieldOf"], title: string): Record<string, unknown> {
   if (reply.kind === "refusal") {
-    const field = fieldOf(reply.refusal);
-    if (field === null) return { response_action: "update", view: refusalView(reply.refusal) };
-    return { response_action: "errors", errors: { [field]: errorText(reply.refusal) } };
+    const errors = errorsOf(reply.refusal, fieldOf);
+    if (errors === null) return { response_action: "update", view: refusalView(reply.refusal) };
+    return { response_action: "errors", errors };
   }
-  if (reply.kind === "message" && reply.audience === "asker") {
+  if (reply.kind === "message" && reply.audience === "asker" && reply.closesForm !== true) {
     return { response_action: "update", view: answerView(title, reply.message) };
   }
   return { response_action: "clear" };
@@ -127,6 +153,7 @@ function beginForm(
   const memo = readFormMemo(incoming.metadata);
   if (memo === null) return null;
   const origin = originOf(talk, incoming, memo);
+  if (memo.byParams) return beginByParams(talk, { memo, origin }, incoming);
   const input = formInput(memo, incoming.values);
   if (input.kind === "errors") return input;
   const reply = documentOf(talk, input, incoming.userId).then((document): Reply | Promise<Reply> => {
@@ -139,14 +166,28 @@ function beginForm(
   return { reply, origin, fieldOf: () => field, manifest };
 }
 
+function beginByParams(
+  talk: SlackContext,
+  { memo, origin }: { readonly memo: FormMemo; readonly origin: Origin },
+  incoming: Submission,
+): Outcome | { readonly errors: Readonly<Record<string, string>> } {
+  const values = formValues(memo, incoming.values);
+  const outdated = outdatedFields(memo, values);
+  if (outdated.length > 0) return { errors: Object.fromEntries(outdated.map((field) => [field, ofAnother])) };
+  const reply = talk.surface.command({ origin, text: memo.text, document: null, values });
+  return { reply, origin, fieldOf: () => memo.fields[0]?.[0] ?? null, byParams: true };
+}
+
+const ofAnother = "This list belongs to what was chosen above before. Choose that again to see its own.";
+
 /** The follow-up form that replaces the submitted one, with the same manifest. */
-function nextForm(form: Form, { origin, manifest }: Outcome): ModalView {
+function nextForm(talk: SlackContext, form: Form, { origin, manifest }: Outcome): ModalView {
   const fields = form.fields.map((field) =>
     field.kind === "same-manifest" ? { ...field, initial: manifest?.text ?? "" } : field,
   );
   const file = manifest?.file ?? null;
   const place = { ...origin, ...(file === null ? {} : { file: { id: file.id, name: file.name } }) };
-  return formView({ ...form, fields }, formMemo(form, place));
+  return formView({ ...form, fields }, formMemo(form, place), talk.selects.now());
 }
 
 async function documentOf(
@@ -166,8 +207,14 @@ function beginNewRequest(
   const typed = (incoming.values.get(blockIds.command)?.text ?? "").trim();
   const text = typed.startsWith(`/${talk.command} `) ? typed.slice(talk.command.length + 2).trim() : typed;
   const channelId = incoming.values.get(blockIds.where)?.text ?? "";
-  if (text === "") return { errors: { [blockIds.command]: "Type a command, for example: status" } };
+  const verb = incoming.values.get(blockIds.verb)?.text ?? "";
   const origin = originOf(talk, incoming, { channelId, threadTs: null });
+  const { forms } = talk.surface;
+  if (verb !== "" && text !== "")
+    return { errors: { [blockIds.command]: "There is a command here and a choice above. Leave one of them out." } };
+  if (verb !== "" && forms !== undefined)
+    return { reply: forms.open({ origin, text: verb, document: null }), origin, fieldOf: () => blockIds.verb };
+  if (text === "") return { errors: { [blockIds.command]: "Type a command, for example: status" } };
   return { reply: talk.surface.command({ origin, text, document: null }), origin, fieldOf: () => blockIds.command };
 }
 
@@ -184,8 +231,5 @@ function originOf(
     deliveryKey: incoming.deliveryKey,
   };
 }
-
-const errorText = (refusal: Refusal): string =>
-  shorten(sanitizeText(`${refusal.message} ${refusal.hint}`.trim()), 1_000);
 
 const taken = message("Taken", [{ kind: "text", icon: "ok", text: ["Done. The answer is in the channel."] }]);

@@ -1,11 +1,11 @@
-// Turns the pages of an approval form.
+// Turns the pages of an approval form, and opens its details.
 // Each page is rendered again from the stored request, so a changed plan is refused.
 import type { ModalView } from "@slack/types";
+import { within } from "../../../core/async/within.ts";
 import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { readVoteMemo } from "../render/memo.ts";
 import { refusalView } from "../render/views.ts";
 import { voteView } from "../render/vote-view.ts";
-import { within } from "../within.ts";
 import type { Ack, SlackContext } from "./context.ts";
 import { accountOf } from "./decode.ts";
 import type { Incoming } from "./incoming.ts";
@@ -22,13 +22,16 @@ export async function turnForward(
   if (early === null) await show(talk, viewId, await view);
 }
 
-export async function turnBack(
-  talk: SlackContext,
-  { origin, view }: Extract<Incoming, { kind: "button" }>,
-): Promise<void> {
+type Press = Extract<Incoming, { kind: "button" }>;
+
+export const turnBack = (talk: SlackContext, press: Press): Promise<void> => renderAgain(talk, press, -1);
+
+export const unfold = (talk: SlackContext, press: Press): Promise<void> => renderAgain(talk, press, 0);
+
+async function renderAgain(talk: SlackContext, { origin, view }: Press, by: -1 | 0): Promise<void> {
   if (view === undefined) return;
   const turn = { userId: origin.account.userId, metadata: view.metadata, deliveryKey: origin.deliveryKey };
-  await show(talk, view.id, await pageView(talk, turn, -1));
+  await show(talk, view.id, await pageView(talk, turn, by));
 }
 
 interface Turn {
@@ -37,13 +40,20 @@ interface Turn {
   readonly deliveryKey: string;
 }
 
-async function pageView(talk: SlackContext, { userId, metadata, deliveryKey }: Turn, by: 1 | -1): Promise<ModalView> {
+async function pageView(
+  talk: SlackContext,
+  { userId, metadata, deliveryKey }: Turn,
+  by: -1 | 0 | 1,
+): Promise<ModalView> {
   const memo = readVoteMemo(metadata);
   if (memo?.cardTs === undefined)
     return refusalView(refuse("forged-vote", "This form has no pages.", "Use the buttons on the request's card."));
   const { request, version, choice, channelId, threadTs } = memo;
   const origin = { account: accountOf(userId, talk.home), channelId, threadTs, surface: "form", deliveryKey } as const;
-  const form = await talk.surface.openVote(origin, choice, `${request}:${version}`, { channelId, ts: memo.cardTs });
+  const token = memo.privateValue?.split(":")[2];
+  const card = { channelId, ts: memo.cardTs, ...(token === undefined ? {} : { isPrivate: true as const }) };
+  const value = [request, version, ...(token === undefined ? [] : [token])].join(":");
+  const form = await talk.surface.openVote(origin, choice, value, card);
   if (isRefusal(form)) return refusalView(form);
-  return voteView(form, { ...memo, token: form.token, page: Math.max(0, (memo.page ?? 0) + by) });
+  return voteView(form, { ...memo, token: form.token, page: Math.max(0, (memo.page ?? 0) + by) }, "open");
 }

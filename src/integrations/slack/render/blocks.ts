@@ -1,36 +1,83 @@
 // Renders the parts of a message as Slack blocks. Consecutive text parts share one rich text block.
 import type { KnownBlock, RichTextBlock, RichTextBlockElement, RichTextElement } from "@slack/types";
 import type { Part, Piece } from "../../../core/messages/message.ts";
+import { type Leaf, unfolded } from "../../../core/messages/pieces.ts";
 import { buttonBlocks, menuBlocks } from "./controls.ts";
 import { icons } from "./icons.ts";
 import { limits } from "./limits.ts";
 import { maxListRows, withRows } from "./list.ts";
+import { type ChildBlock, containerBlocks, dataTableBlock, planBlock } from "./newer-blocks.ts";
+import { type BlockContainer, planText } from "./older-blocks.ts";
 import { progressBar } from "./progress.ts";
-import { fitsTableBlock, tableBlock, tableText } from "./table.ts";
+import { fitsTableBlock, type Table, tableBlock, tableText } from "./table.ts";
 import { contextElements, richText } from "./text.ts";
 import { visibleLine } from "./visible.ts";
 
-export type BlockContainer = "message" | "modal" | "home";
-
 /** A part is either text that flows into the rich text around it, or blocks of its own. */
-type Rendered =
+type Rendered<Block = ChildBlock> =
   | { readonly kind: "flow"; readonly elements: readonly RichTextBlockElement[] }
-  | { readonly kind: "blocks"; readonly blocks: readonly KnownBlock[] };
+  | { readonly kind: "blocks"; readonly blocks: readonly Block[] };
 
-/** Pure. Keeps the limits within one part; `fit` handles the size of the whole message. */
+/** What the parts of one message share. */
+interface Layout {
+  readonly place: BlockContainer;
+  /** Counts the parts, for action ids. */
+  index: number;
+  /** Slack takes one table block a message (only_one_table_allowed), and a `data_table` may have to become one. */
+  hasTable: boolean;
+  hasPlan: boolean;
+}
+
+/**
+ * Pure. Keeps the limits within one part; `fit` handles the size of the whole message. Slack takes `container` and
+ * `data_table` in messages and on Home, `plan` in messages, and none of them in a modal: docs.slack.dev/reference/block-kit/blocks
+ */
 export function renderParts(parts: readonly Part[], place: BlockContainer): KnownBlock[] {
-  const blocks: KnownBlock[] = [];
+  const layout: Layout = { place, index: 0, hasTable: false, hasPlan: false };
+  const pieces = withRows(parts, maxListRows);
+  if (place === "modal") return childBlocks(pieces, layout);
+  return joined(pieces.map((piece) => newerOf(piece, layout)));
+}
+
+function newerOf(piece: Piece, layout: Layout): Rendered<KnownBlock> {
+  if (piece.kind === "details") return ownBlocks(containerBlocks(piece.title, childBlocks(piece.parts, layout)));
+  if (piece.kind === "table" && piece.caption !== undefined && piece.rows.length > 0 && takesTable(piece, layout))
+    return ownBlocks([dataTableBlock(piece, piece.caption)]);
+  if (piece.kind === "steps" && takesPlan(piece.steps.length, layout)) return ownBlocks([planBlock(piece)]);
+  return olderOf(piece, layout);
+}
+
+/** Without the newer types, which a container does not take either. */
+function childBlocks(pieces: readonly Piece[], layout: Layout): ChildBlock[] {
+  return joined(unfolded(pieces).map((leaf) => olderOf(leaf, layout)));
+}
+
+function olderOf(leaf: Leaf, layout: Layout): Rendered {
+  const index = layout.index++;
+  const asBlock = leaf.kind === "table" && layout.place === "message" && takesTable(leaf, layout);
+  return asBlock ? ownBlocks([tableBlock(leaf)]) : pieceOf(leaf, index);
+}
+
+function takesTable(table: Table, layout: Layout): boolean {
+  if (layout.hasTable || !fitsTableBlock(table)) return false;
+  layout.hasTable = true;
+  return true;
+}
+
+function takesPlan(steps: number, layout: Layout): boolean {
+  if (layout.hasPlan || layout.place !== "message" || steps === 0 || steps > limits.planTasks) return false;
+  layout.hasPlan = true;
+  return true;
+}
+
+function joined<Block>(pieces: readonly Rendered<Block>[]): (Block | RichTextBlock)[] {
+  const blocks: (Block | RichTextBlock)[] = [];
   let flow: RichTextBlockElement[] = [];
-  let tables = place === "message" ? 1 : 0;
   const flush = (): void => {
-    if (flow.length > 0) blocks.push({ type: "rich_text", elements: flow } satisfies RichTextBlock);
+    if (flow.length > 0) blocks.push({ type: "rich_text", elements: flow });
     flow = [];
   };
-  for (const [index, part] of withRows(parts, maxListRows).entries()) {
-    // Slack takes one table block a message (only_one_table_allowed).
-    const asBlock = part.kind === "table" && tables > 0 && fitsTableBlock(part);
-    if (asBlock) tables -= 1;
-    const piece: Rendered = asBlock ? ownBlocks([tableBlock(part)]) : pieceOf(part, index);
+  for (const piece of pieces) {
     if (piece.kind === "flow") {
       if (JSON.stringify(flow).length > limits.textChars) flush();
       flow = joinFlow(flow, piece.elements);
@@ -43,7 +90,7 @@ export function renderParts(parts: readonly Part[], place: BlockContainer): Know
   return blocks;
 }
 
-function pieceOf(part: Piece, index: number): Rendered {
+function pieceOf(part: Leaf, index: number): Rendered {
   switch (part.kind) {
     case "heading":
       return heading(part.icon === undefined ? part.text : `${icons[part.icon]} ${part.text}`);
@@ -72,10 +119,12 @@ function pieceOf(part: Piece, index: number): Rendered {
           { type: "rich_text_quote", elements: plain(part.text === "" ? "–" : part.text) },
         ],
       };
+    case "steps":
+      return ownBlocks([planText(planBlock(part))]);
     case "progress":
       return section(plain(`${progressBar(part.done, part.total)}${part.label === "" ? "" : ` ${part.label}`}`));
     case "buttons":
-      return ownBlocks(buttonBlocks(part.buttons, index));
+      return ownBlocks(buttonBlocks(part, index));
     case "menu":
       return ownBlocks(menuBlocks(part, index));
     case "small": {
@@ -91,13 +140,13 @@ function pieceOf(part: Piece, index: number): Rendered {
 }
 
 const plain = (text: string): RichTextElement[] => (text === "" ? [] : [{ type: "text", text }]);
-const ownBlocks = (blocks: readonly KnownBlock[]): Rendered => ({ kind: "blocks", blocks });
+const ownBlocks = <Block>(blocks: readonly Block[]): Rendered<Block> => ({ kind: "blocks", blocks });
 
 function section(elements: RichTextElement[]): Rendered {
   return { kind: "flow", elements: elements.length === 0 ? [] : [{ type: "rich_text_section", elements }] };
 }
 
-function fieldsBlock(elements: RichTextElement[]): KnownBlock[] {
+function fieldsBlock(elements: RichTextElement[]): RichTextBlock[] {
   return elements.length === 0 ? [] : [{ type: "rich_text", elements: [{ type: "rich_text_section", elements }] }];
 }
 
@@ -119,15 +168,15 @@ function joinFlow(
   flow: readonly RichTextBlockElement[],
   more: readonly RichTextBlockElement[],
 ): RichTextBlockElement[] {
-  const joined = [...flow];
+  const all = [...flow];
   for (const element of more) {
-    const last = joined.at(-1);
+    const last = all.at(-1);
     if (last?.type === "rich_text_section" && element.type === "rich_text_section") {
-      joined[joined.length - 1] = {
+      all[all.length - 1] = {
         type: "rich_text_section",
         elements: [...last.elements, { type: "text", text: "\n" }, ...element.elements],
       };
-    } else joined.push(element);
+    } else all.push(element);
   }
-  return joined;
+  return all;
 }

@@ -18,8 +18,8 @@ export function checkBlocks(blocks: readonly KnownBlock[], where: Checked): read
   const json = JSON.parse(JSON.stringify(blocks)) as readonly Json[];
   const actionIds = new Set<string>();
   for (const [index, block] of json.entries()) {
-    for (const says of [...checkBlock(block), ...checkActionIds(block, actionIds)])
-      wrong.push(`block ${index}: ${says}`);
+    for (const one of [block, ...listAt(block, "child_blocks")])
+      for (const says of [...checkBlock(one), ...checkActionIds(one, actionIds)]) wrong.push(`block ${index}: ${says}`);
   }
   return wrong;
 }
@@ -60,6 +60,14 @@ function checkBlock(block: Json): readonly string[] {
         ...length(block, "block_id", limits.identifier),
         ...checkElement(at(block, "element") ?? null),
       ];
+    case "container":
+      return [
+        ...text(block, "title", limits.containerTitle),
+        ...count(block, "child_blocks", limits.containerChildren),
+      ];
+    case "plan":
+      return count(block, "tasks", limits.planTasks);
+    case "data_table":
     case "table":
       return [
         ...count(block, "rows", limits.tableRows),
@@ -84,10 +92,16 @@ function checkElement(element: Json): readonly string[] {
         ...length(element, "value", limits.buttonValue),
         ...length(element, "action_id", limits.identifier),
       ];
+    case "overflow":
     case "static_select":
+      if (at(element, "option_groups") !== undefined) return count(element, "option_groups", limits.selectOptions);
       return [
         ...text(element, "placeholder", limits.placeholder),
-        ...count(element, "options", limits.selectOptions),
+        ...count(
+          element,
+          "options",
+          textAt(element, "type") === "overflow" ? limits.overflowOptions : limits.selectOptions,
+        ),
         ...listAt(element, "options").flatMap((option) => [
           ...text(option, "text", limits.optionText),
           ...length(option, "value", limits.optionValue),

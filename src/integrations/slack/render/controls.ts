@@ -1,5 +1,5 @@
 // Renders buttons and menus as Slack blocks, with action ids that are unique within a message.
-import type { ActionsBlock, KnownBlock, Button as SlackButton } from "@slack/types";
+import type { ActionsBlock, Overflow, RichTextBlock, Button as SlackButton } from "@slack/types";
 import type { Button, Part } from "../../../core/messages/message.ts";
 import { limits } from "./limits.ts";
 import { visibleLine } from "./visible.ts";
@@ -17,13 +17,45 @@ export function actionOf(id: string): string | null {
   return head === prefix && action !== undefined && action !== "" ? action : null;
 }
 
-export function buttonBlocks(buttons: readonly Button[], part: number): ActionsBlock[] {
-  return chunks(buttons, limits.actionsElements).map((some, chunk) => ({
-    type: "actions",
-    elements: some.map((button, place) =>
-      slackButton(button, actionId(button.action, part, chunk * limits.actionsElements + place)),
+/** The route of an overflow menu. All its entries share one action id, so each value begins with its own route. */
+const overflowRoute = "more";
+
+/** The route and the value of what was pressed, whether a button or an entry of an overflow menu; null if it is not ours. */
+export function pressOf(id: string, value: string): { readonly action: string; readonly value: string } | null {
+  const action = actionOf(id);
+  if (action !== overflowRoute) return action === null ? null : { action, value };
+  const end = value.indexOf(":");
+  return end < 1 ? null : { action: value.slice(0, end), value: value.slice(end + 1) };
+}
+
+const entryValue = ({ action, value }: Button): string => `${action}:${value}`;
+
+/** An entry whose value is too long for a menu becomes a button. */
+export function buttonBlocks(row: Omit<Extract<Part, { kind: "buttons" }>, "kind">, part: number): ActionsBlock[] {
+  // Slack refuses a menu with the same value twice.
+  const more = (row.more ?? []).filter(
+    (one, index, all) => all.findIndex((other) => entryValue(other) === entryValue(one)) === index,
+  );
+  const fits = (button: Button): boolean => entryValue(button).length <= limits.optionValue;
+  const buttons = [...row.buttons, ...more.filter((button) => !fits(button))];
+  const elements = [
+    ...buttons.map((button, place) => slackButton(button, actionId(button.action, part, place))),
+    ...chunks(more.filter(fits), limits.overflowOptions).map((some, place) =>
+      overflow(some, actionId(overflowRoute, part, place)),
     ),
-  }));
+  ];
+  return chunks(elements, limits.actionsElements).map((some) => ({ type: "actions", elements: some }));
+}
+
+function overflow(entries: readonly Button[], id: string): Overflow {
+  return {
+    type: "overflow",
+    action_id: id,
+    options: entries.map((entry) => ({
+      text: { type: "plain_text", text: shorten(visibleLine(entry.label), limits.optionText) || " ", emoji: false },
+      value: entryValue(entry),
+    })),
+  };
 }
 
 function slackButton(button: Button, id: string): SlackButton {
@@ -41,7 +73,7 @@ function slackButton(button: Button, id: string): SlackButton {
 type Menu = Extract<Part, { kind: "menu" }>;
 
 /** A menu; where a command is too long for a menu's value, buttons. Choices beyond Slack's number get further menus. */
-export function menuBlocks(menu: Menu, part: number): KnownBlock[] {
+export function menuBlocks(menu: Menu, part: number): (ActionsBlock | RichTextBlock)[] {
   // Slack refuses a menu with the same value twice; the same command twice is one choice.
   const choices = [
     ...new Map([...menu.choices].reverse().map((choice) => [choice.command, choice])).values(),
@@ -50,7 +82,7 @@ export function menuBlocks(menu: Menu, part: number): KnownBlock[] {
   const fits = choices.every(({ command }) => command.length <= limits.optionValue && command !== "");
   if (!fits) {
     const buttons = choices.map(({ label, command }): Button => ({ action: "run-command", label, value: command }));
-    return [labelBlock(menu.label), ...buttonBlocks(buttons, part)];
+    return [labelBlock(menu.label), ...buttonBlocks({ buttons }, part)];
   }
   return chunks(choices, limits.selectOptions).map((some, chunk) => ({
     type: "actions",
@@ -72,7 +104,7 @@ export function menuBlocks(menu: Menu, part: number): KnownBlock[] {
   }));
 }
 
-function labelBlock(label: string): KnownBlock {
+function labelBlock(label: string): RichTextBlock {
   const text = visibleLine(label) || "Choose";
   return { type: "rich_text", elements: [{ type: "rich_text_section", elements: [{ type: "text", text }] }] };
 }
@@ -89,7 +121,7 @@ export function shorten(text: string, max: number): string {
   return `${short}…`;
 }
 
-function chunks<T>(items: readonly T[], size: number): T[][] {
+export function chunks<T>(items: readonly T[], size: number): T[][] {
   const out: T[][] = [];
   for (let start = 0; start < items.length; start += size) out.push(items.slice(start, start + size));
   return out;

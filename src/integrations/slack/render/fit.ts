@@ -1,11 +1,13 @@
 // Fits a message into Slack's limits by moving large parts into files. Risk facts and buttons always stay.
 import type { KnownBlock } from "@slack/types";
-import type { Attachment, Message, Part } from "../../../core/messages/message.ts";
-import { type BlockContainer, renderParts } from "./blocks.ts";
+import type { Attachment, Message, Part, Piece } from "../../../core/messages/message.ts";
+import { keepButtons, leavesOf, mapLeaves } from "../../../core/messages/pieces.ts";
+import { renderParts } from "./blocks.ts";
 import { fallbackText } from "./fallback.ts";
 import { limits } from "./limits.ts";
 import { countRows, maxListRows, withRows } from "./list.ts";
 import { canMove, type MovedTo, moved, partText } from "./move.ts";
+import { type BlockContainer, olderBlocks } from "./older-blocks.ts";
 import { sizeOf } from "./size.ts";
 
 export interface Fitted {
@@ -38,22 +40,25 @@ export const privateBudget: RenderBudget = { ...messageBudget, files: "direct" }
 /** Pure: the same message always gives the same blocks and the same files. */
 export function fit(message: Message, budget: RenderBudget): Fitted {
   for (let rows = Math.min(countRows(message.parts), maxListRows); rows > 0; rows -= 1) {
-    const blocks = renderParts(withRows(message.parts, rows), budget.place);
-    if (fitsIn(blocks, budget))
+    const blocks = blocksWithin(withRows(message.parts, rows), budget);
+    if (blocks !== null)
       return { text: fallbackText(message.summary), blocks, attachments: message.attachments, whole: true };
   }
   return fitParts({ ...message, parts: withRows(message.parts, 1) }, budget);
 }
 
-function fitParts(message: Message, budget: RenderBudget): Fitted {
-  const shown = message.parts.map((part) => ({ part, step: 0 }));
+type WithoutLists = Omit<Message, "parts"> & { readonly parts: readonly Piece[] };
+
+function fitParts(message: WithoutLists, budget: RenderBudget): Fitted {
+  const shown = leavesOf(message.parts).map((part) => ({ part, step: 0 }));
   for (;;) {
     const laid = shown.map(({ part, step }, index) => moved(part, index, { step, files: budget.files }));
-    const blocks = renderParts(
-      laid.flatMap(({ parts }) => parts),
-      budget.place,
+    const inOrder = laid.values();
+    const blocks = blocksWithin(
+      mapLeaves(message.parts, () => inOrder.next().value?.parts ?? []),
+      budget,
     );
-    if (fitsIn(blocks, budget)) {
+    if (blocks !== null) {
       const files = laid.flatMap(({ file }) => (file === null ? [] : [file]));
       return {
         text: fallbackText(message.summary),
@@ -68,12 +73,20 @@ function fitParts(message: Message, budget: RenderBudget): Fitted {
   }
 }
 
+/** Null unless the older blocks fit, since Slack may refuse the newer ones. If only those are too large, they are not used. */
+function blocksWithin(parts: readonly Part[], budget: RenderBudget): readonly KnownBlock[] | null {
+  const newer = renderParts(parts, budget.place);
+  const older = olderBlocks(newer, budget.place);
+  if (!fitsIn(older, budget)) return null;
+  return older === newer || fitsIn(newer, budget) ? newer : older;
+}
+
 function fitsIn(blocks: readonly KnownBlock[], budget: RenderBudget): boolean {
   return blocks.length <= budget.blocks && sizeOf(blocks) <= budget.bytes;
 }
 
 interface Shown {
-  readonly part: Part;
+  readonly part: Piece;
   /** 0 whole, 1 its beginning, 2 only a line that names the file. */
   step: number;
 }
@@ -93,7 +106,7 @@ function largestMovable(shown: readonly Shown[], laid: readonly { readonly parts
 }
 
 /** For more risk facts and fields than Slack can show: keeps the first, puts all in a file, and disables approving. */
-function lastResort(message: Message, budget: RenderBudget): Fitted {
+function lastResort(message: WithoutLists, budget: RenderBudget): Fitted {
   const file: Attachment = {
     name: "whole-message.txt",
     title: "The whole message",
@@ -106,13 +119,13 @@ function lastResort(message: Message, budget: RenderBudget): Fitted {
       `This is too long for Slack. The full text is in the file ${file.name}. It can't be approved from here: make the change smaller, or split it.`,
     ],
   };
-  const must = message.parts
-    .map((part) => withoutApproval(part))
-    .filter((part) => part.kind !== "line" && !canMove(part));
+  const must = leavesOf(keepButtons(message.parts, ({ action }) => action !== "open-approve")).filter(
+    (part) => part.kind !== "line" && !canMove(part),
+  );
   for (let count = must.length; count >= 0; count -= 1) {
     const buttons = must.slice(count).filter((part) => part.kind === "buttons");
-    const blocks = renderParts([...must.slice(0, count), notice, ...buttons.slice(0, 3)], budget.place);
-    if (fitsIn(blocks, budget)) {
+    const blocks = blocksWithin([...must.slice(0, count), notice, ...buttons.slice(0, 3)], budget);
+    if (blocks !== null) {
       const attachments = [...message.attachments, file];
       return { text: fallbackText(message.summary), blocks, attachments, whole: false };
     }
@@ -124,10 +137,4 @@ function lastResort(message: Message, budget: RenderBudget): Fitted {
     attachments,
     whole: false,
   };
-}
-
-function withoutApproval(part: Part): Part {
-  if (part.kind !== "buttons") return part;
-  const buttons = part.buttons.filter(({ action }) => action !== "open-approve");
-  return buttons.length === 0 ? { kind: "line" } : { ...part, buttons };
 }

@@ -24,6 +24,8 @@ export const limits = {
   optionValue: 75,
   selectOptions: 100,
   placeholder: 150,
+  /** docs.slack.dev/reference/block-kit/block-elements/overflow-menu-element */
+  overflowOptions: 5,
   /** docs.slack.dev/reference/block-kit/blocks/input-block and plain-text-input-element */
   inputLabel: 2_000,
   inputChars: 3_000,
@@ -39,6 +41,11 @@ export const limits = {
   tableColumns: 20,
   /** `invalid_blocks` above 10,000 characters in all cells together, same page */
   tableChars: 10_000,
+  /** docs.slack.dev/reference/block-kit/blocks/container-block */
+  containerTitle: 150,
+  containerChildren: 10,
+  /** Slack's types name no limit. This is that of a message's blocks. */
+  planTasks: 50,
   /** Slack shows at most this many parts of one rich text block: @slack/types */
   richTextElements: 1_000,
 } as const;

@@ -2,7 +2,7 @@
 
 import { parseRequestId, type RequestId } from "../../../core/ids.ts";
 import type { Json } from "../../../core/json/json.ts";
-import { at, numberAt, textAt } from "../../../core/json/json.ts";
+import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
 import { type FieldKind, type Form, fieldKinds } from "../../../core/ports/surface.ts";
 import { limits } from "./limits.ts";
@@ -15,9 +15,12 @@ export interface VoteMemo {
   readonly token: string;
   readonly channelId: string;
   readonly threadTs: string | null;
-  /** Of a form in pages: which one is shown, from 0, and the card that it was opened from. */
+  /** Of a form in pages: which one is shown, from 0. */
   readonly page?: number;
+  /** The message that it was opened from, to render it again. */
   readonly cardTs?: string;
+  /** Of a form that was opened from App Home or a private answer: the value of that button. */
+  readonly privateValue?: string;
 }
 
 export interface FormMemo {
@@ -29,6 +32,9 @@ export interface FormMemo {
   /** Fields in order: their names and kinds. */
   readonly fields: readonly (readonly [string, FieldKind])[];
   readonly token?: string;
+  readonly byParams?: true;
+  /** Fields whose options were listed for one value of another field. */
+  readonly listedFor?: readonly { readonly field: string; readonly of: string; readonly value: string }[];
   /** The file from the previous form. Slack returns its other details by id. */
   readonly file?: { readonly id: string; readonly name: string };
 }
@@ -36,6 +42,9 @@ export interface FormMemo {
 /** The state that a form carries to its submission, including the conversation where it was opened. */
 export function formMemo(form: Form, place: Pick<FormMemo, "channelId" | "threadTs" | "file">): FormMemo {
   const { channelId, threadTs, file } = place;
+  const listedFor = form.fields.flatMap(({ name: field, kind, dependsOn: of }) =>
+    of === undefined || kind !== "choice" ? [] : [{ field, of, value: initialOf(form, of) }],
+  );
   return {
     kind: "form",
     verb: form.verb,
@@ -45,8 +54,12 @@ export function formMemo(form: Form, place: Pick<FormMemo, "channelId" | "thread
     fields: form.fields.map(({ name, kind }) => [name, kind] as const),
     ...(form.token === undefined ? {} : { token: form.token }),
     ...(file === undefined ? {} : { file }),
+    ...(form.byParams ? { byParams: true, listedFor } : {}),
   };
 }
+
+export const initialOf = ({ fields }: Form, name: string): string =>
+  fields.find((field) => field.name === name)?.initial ?? "";
 
 /** Throws when it is over Slack's limit: the forms are ours, and what was typed is checked before. */
 export function writeMemo(memo: VoteMemo | FormMemo): string {
@@ -63,7 +76,9 @@ export function readVoteMemo(text: string): VoteMemo | null {
   if (textAt(json, "kind") !== "vote" || request === null || version < 0) return null;
   if (choice !== "approve" && choice !== "deny") return null;
   const cardTs = textAt(json, "cardTs");
-  const paging = cardTs === "" ? {} : { cardTs, page: numberAt(json, 0, "page") };
+  const privateValue = textAt(json, "privateValue");
+  const from = privateValue === "" ? { cardTs } : { cardTs, privateValue };
+  const paging = cardTs + privateValue === "" ? {} : { ...from, page: numberAt(json, 0, "page") };
   return { kind: "vote", request, version, choice, token: textAt(json, "token"), ...placeOf(json), ...paging };
 }
 
@@ -78,7 +93,16 @@ export function readFormMemo(text: string): FormMemo | null {
   }
   const token = textAt(json, "token");
   const [id, name] = [textAt(json, "file", "id"), textAt(json, "file", "name")];
-  const more = { ...(token === "" ? {} : { token }), ...(id === "" ? {} : { file: { id, name } }) };
+  const listedFor = listAt(json, "listedFor").map((one) => ({
+    field: textAt(one, "field"),
+    of: textAt(one, "of"),
+    value: textAt(one, "value"),
+  }));
+  const more = {
+    ...(token === "" ? {} : { token }),
+    ...(id === "" ? {} : { file: { id, name } }),
+    ...(at(json, "byParams") === true ? { byParams: true as const, listedFor } : {}),
+  };
   return { kind: "form", verb: textAt(json, "verb"), text: textAt(json, "text"), fields, ...more, ...placeOf(json) };
 }
 

@@ -1,6 +1,6 @@
 // Moves an oversized part of a message into a file, leaving its beginning and a line that names the file.
 import { digestOfText, shortDigest } from "../../../core/json/digest.ts";
-import type { Attachment, Part } from "../../../core/messages/message.ts";
+import type { Attachment, Part, Piece } from "../../../core/messages/message.ts";
 import { plainText } from "../../../core/messages/plain-text.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { tableText } from "./table.ts";
@@ -19,6 +19,7 @@ export function canMove(part: Part): boolean {
   switch (part.kind) {
     case "code":
     case "table":
+    case "steps":
     case "quote":
     case "small":
       return true;
@@ -30,10 +31,10 @@ export function canMove(part: Part): boolean {
 }
 
 export function moved(
-  part: Part,
+  part: Piece,
   index: number,
   move: Move,
-): { readonly parts: readonly Part[]; readonly file: Attachment | null } {
+): { readonly parts: readonly Piece[]; readonly file: Attachment | null } {
   if (move.step === 0 || !canMove(part)) return { parts: [part], file: null };
   const text = partText(part);
   const digest = shortDigest(digestOfText(text));
@@ -46,7 +47,7 @@ export function moved(
     kept.lines > 0 && lines.length > 1
       ? `Showing the first ${kept.lines} of ${count}. The full text is in ${file}`
       : `${count} ${lines.length === 1 ? "is" : "are"} in ${file}`;
-  const notice: Part = { kind: "text", icon: "info", text: [says] };
+  const notice: Piece = { kind: "text", icon: "info", text: [says] };
   return {
     parts: kept.part === null ? [notice] : [kept.part, notice],
     file: { name, title: `${count}, sha256 ${digest}…`, text },
@@ -63,7 +64,7 @@ const where: Readonly<Record<MovedTo, string>> = {
 const keptLines = 15;
 const keptChars = 1_200;
 
-function beginning(part: Part, lines: readonly string[]): { readonly part: Part | null; readonly lines: number } {
+function beginning(part: Piece, lines: readonly string[]): { readonly part: Piece | null; readonly lines: number } {
   if (part.kind === "table") {
     const rows: (readonly string[])[] = [];
     let chars = part.columns.join("").length;
@@ -102,6 +103,13 @@ export function partText(part: Part): string {
       return part.fields.map(({ label, value }) => `${label}: ${plainText(value)}`).join("\n");
     case "table":
       return tableText(part);
+    case "details":
+      return [`${part.title}:`, ...part.parts.map(partText)].join("\n");
+    case "steps":
+      return [
+        part.title,
+        ...part.steps.map(({ label, status, detail = [] }) => `[${status}] ${label} ${plainText(detail)}`.trimEnd()),
+      ].join("\n");
     case "progress":
       return `${part.done}/${part.total} ${part.label}`;
     case "buttons":

@@ -1,15 +1,20 @@
-// Renders a refusal as a message, with its hint and a menu of valid choices.
+// Renders a refusal as a message, with its hint and its choices.
 
 import type { Message, Part } from "../../../core/messages/message.ts";
 import { message } from "../../../core/messages/message.ts";
-import type { Refusal } from "../../../core/refusal.ts";
+import type { Choice, Refusal } from "../../../core/refusal.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 
-export function refusalMessage(refusal: Refusal): Message {
-  const parts: Part[] = [{ kind: "text", icon: "stop", text: sentence(refusal.message) }];
-  if (refusal.hint !== "") parts.push({ kind: "text", text: sentence(refusal.hint) });
-  if (refusal.choices !== undefined && refusal.choices.length > 0) {
-    parts.push({ kind: "menu", label: "Choose one", choices: refusal.choices });
-  }
-  return message(refusal.message, parts);
+export function refusalMessage({ message: says, hint, choices = [], isOffer }: Refusal): Message {
+  const parts: Part[] = [{ kind: "text", ...(isOffer ? {} : { icon: "stop" }), text: sentence(says) }];
+  if (hint !== "") parts.push({ kind: "text", text: sentence(hint) });
+  if (choices.length > 0) parts.push(isOffer || choices.length === 1 ? buttons(choices) : menu(choices));
+  return message(says, parts);
 }
+
+const menu = (choices: readonly Choice[]): Part => ({ kind: "menu", label: "Choose one", choices });
+
+const buttons = (choices: readonly Choice[]): Part => ({
+  kind: "buttons",
+  buttons: choices.map(({ label, command }) => ({ action: "run-command", label, value: command })),
+});

@@ -1,5 +1,5 @@
 // Renders inline text as Slack rich text or context elements. Only the bot's own spans produce markup.
-import type { MrkdwnElement, PlainTextElement, RichTextElement } from "@slack/types";
+import type { MrkdwnElement, PlainTextElement, RichTextBlock, RichTextElement } from "@slack/types";
 import type { Span, Text } from "../../../core/messages/message.ts";
 import { plainTime } from "../../../core/messages/plain-text.ts";
 import { limits } from "./limits.ts";
@@ -32,6 +32,11 @@ export function richText(text: Text): RichTextElement[] {
         return span satisfies never;
     }
   });
+}
+
+/** A block of one paragraph. The text must not be empty. */
+export function richLine(text: Text): RichTextBlock {
+  return { type: "rich_text", elements: [{ type: "rich_text_section", elements: richText(text) }] };
 }
 
 /**

@@ -1,6 +1,7 @@
 // Renders the Slack form for approving or denying a request.
 // Where Slack refuses files it holds the whole diff, and only its last page takes the vote.
 import type { InputBlock, KnownBlock, ModalView } from "@slack/types";
+import type { Part } from "../../../core/messages/message.ts";
 import type { VoteForm } from "../../../core/ports/surface.ts";
 import { sanitizeMessage, sanitizeText } from "../sanitize.ts";
 import { actionId } from "./controls.ts";
@@ -11,12 +12,17 @@ import { type VoteMemo, writeMemo } from "./memo.ts";
 import { blockIds, callbacks, plain, viewBudget } from "./views.ts";
 
 export const previousPage = "previous-page";
+export const showDetails = "show-details";
 
 /** Shows the stored request. Submitting the last page is the vote; submitting another one turns the page. */
-export function voteView(form: VoteForm, memo: VoteMemo): ModalView {
+export function voteView(form: VoteForm, memo: VoteMemo, details: "folded" | "open" = "folded"): ModalView {
   const verb = form.choice === "approve" ? "Approve" : "Deny";
+  const body = sanitizeMessage(form.body);
+  // Pages are counted with everything open, so that they never shift.
+  const folded =
+    details === "open" || form.showsFiles === true ? [] : body.parts.filter(({ kind }) => kind === "details");
   const shown = fit(
-    sanitizeMessage(form.body),
+    { ...body, parts: body.parts.filter((part) => !folded.includes(part)) },
     form.showsFiles === true ? { ...viewBudget, files: "form" } : viewBudget,
   );
   const view = {
@@ -30,7 +36,7 @@ export function voteView(form: VoteForm, memo: VoteMemo): ModalView {
   if (form.choice === "approve" && !shown.whole) return { ...view, blocks: [...shown.blocks] };
   const pages = form.showsFiles === true ? filePages(shown.blocks, shown.attachments) : [shown.blocks];
   const page = Math.min(memo.page ?? 0, pages.length - 1);
-  const blocks = [...(pages[page] ?? []), ...pageBlocks(page, pages.length)];
+  const blocks = [...(pages[page] ?? []), ...foldedBlocks(folded), ...pageBlocks(page, pages.length)];
   if (page === pages.length - 1)
     return { ...view, submit: plain(verb, limits.viewButton), blocks: [...blocks, reasonBlock(form)] };
   return {
@@ -41,6 +47,14 @@ export function voteView(form: VoteForm, memo: VoteMemo): ModalView {
     submit: plain("Next page", limits.viewButton),
     blocks,
   };
+}
+
+/** Slack takes no `container` in a modal. The button renders the form again with its details. */
+function foldedBlocks(folded: readonly Part[]): readonly KnownBlock[] {
+  const titles = folded.flatMap((part) => (part.kind === "details" ? [part.title] : []));
+  if (titles.length === 0) return [];
+  const text = plain(titles.join(". "), limits.buttonText);
+  return [{ type: "actions", elements: [{ type: "button", action_id: actionId(showDetails, 0, 0), text }] }];
 }
 
 function pageBlocks(page: number, count: number): readonly KnownBlock[] {
@@ -61,7 +75,14 @@ function reasonBlock(form: VoteForm): InputBlock {
     block_id: blockIds.reason,
     optional: form.reason === "optional",
     label: plain("Reason", limits.inputLabel),
-    ...(form.reasonHint === "" ? {} : { hint: plain(sanitizeText(form.reasonHint), limits.inputLabel) }),
-    element: { type: "plain_text_input", action_id: "text", multiline: true, max_length: limits.inputChars },
+    ...(form.reasonHint === "" || form.reason === "optional"
+      ? {}
+      : { hint: plain(sanitizeText(form.reasonHint), limits.inputLabel) }),
+    element: {
+      type: "plain_text_input",
+      action_id: "text",
+      multiline: form.reason !== "optional",
+      max_length: limits.inputChars,
+    },
   };
 }

@@ -1,16 +1,18 @@
-// Drafts an incident's report from its timeline, requests and plots. The same facts give the same text.
+// Drafts an incident's report from its timeline, requests and plot. The same facts give the same text.
 import type { TimelineEntry } from "../../../../core/records/incident.ts";
 import { entryText, zonedText } from "../message-parts.ts";
 import { diagnosisOf, entriesOf, lineMaker, type ReportFacts, sourcesOf } from "./facts.ts";
 import { markdownOf, type ReportLine } from "./markdown.ts";
-import { impactLines, summaryLines } from "./overview.ts";
+import { impactLines, responseLines } from "./overview.ts";
 import { plotName, plotText } from "./plots.ts";
+import { summaryLines } from "./summary.ts";
 
 const maxTimelineEntries = 150;
+const secret = "Share this report only with the incident's members.";
 
 export function draftReport(facts: ReportFacts): string {
   const { incident, deeds, plots, zone } = facts;
-  const { id, isDrill, title } = incident;
+  const { id, isDrill, isPrivate, title } = incident;
   const orElse = (lines: readonly ReportLine[], text: string) =>
     lines.length > 0 ? lines : lineMaker(facts)("None recorded", text);
   const done = deeds.map(
@@ -28,24 +30,23 @@ export function draftReport(facts: ReportFacts): string {
     }),
   );
   return markdownOf(`${isDrill ? "Drill" : "Incident"} report ${id}: ${title}`, [
-    { title: "Summary", lines: summaryLines(facts) },
+    { title: "Summary", lines: [...summaryLines(facts), ...lineMaker(facts)("Private", isPrivate ? secret : null)] },
     { title: "Impact", lines: impactLines(facts) },
-    { title: "Contributing factors", lines: orElse(factorLines(facts), "The bot found no cause. Add what you know.") },
+    { title: "Contributing factors", lines: orElse(factorLines(facts), "Add what else made it possible or worse.") },
+    { title: "Response", lines: responseLines(facts) },
     { title: "What was done", lines: orElse(done, "Nobody requested a change through the bot.") },
     { title: "Follow-ups", lines: orElse(followUpLines(facts), "Nobody has added a follow-up.") },
-    { title: "Plots", lines: plotted },
+    { title: "Plot", lines: plotted },
     { title: "Timeline", lines: timelineLines(facts) },
   ]);
 }
 
 function factorLines(facts: ReportFacts): readonly ReportLine[] {
-  const { incident, merged } = facts;
+  const { merged } = facts;
   const line = lineMaker(facts);
   const late = entriesOf(facts, "escalation").findLast(({ text }) => text.startsWith("Nobody leads"));
   return [
-    ...[incident, ...merged].flatMap((one) =>
-      line(`Likely cause${one === incident ? "" : ` of ${one.id}`} (guess)`, one.cause, diagnosisOf(facts, one)),
-    ),
+    ...merged.flatMap((one) => line(`Likely cause of ${one.id} (guess)`, one.cause, diagnosisOf(facts, one))),
     ...line("Response time missed", late?.text, late),
   ];
 }

@@ -3,12 +3,22 @@ import type { Incident, TimelineEntry, TimelineKind } from "../../../../core/rec
 import type { Plot } from "../../../../core/records/incident-report.ts";
 import type { ReportLine, Source, Sources } from "./markdown.ts";
 
+/** A change that was made, and that could have fixed something. */
+export interface MadeChange {
+  readonly title: string;
+  readonly verb: string;
+  /** When it began to write. */
+  readonly at: number;
+  readonly isOfService: boolean;
+}
+
 export interface ReportedRequest {
   readonly request: string;
   readonly url: string | null;
   readonly at: number;
   /** Sentences that say what was requested, how it ended, who requested it and who approved it. */
   readonly says: string;
+  readonly change?: MadeChange;
 }
 
 export interface ReportFacts {

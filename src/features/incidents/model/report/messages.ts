@@ -15,15 +15,27 @@ export function originText({ source, by }: Pick<ReportVersion, "source" | "by">)
 
 export function reportMessage({ incident, report, warning }: ShownReport, name = "Report"): Message {
   const { id } = incident;
-  const { version, markdown, plots } = report;
+  const { version, markdown, plots, summary = [] } = report;
   const title = `${name} of ${id}: ${headline(incident)}`;
   return message(
     title,
     [
-      { kind: "text", icon: incident.isPrivate ? "lock" : "info", text: [bold(title)] },
-      { kind: "text", text: [`Version ${version}, ${originText(report)} · `, time(report.at)] },
+      {
+        kind: "text",
+        icon: incident.isPrivate ? "lock" : "info",
+        text: [bold(summary.length === 0 ? title : `${name} of ${id}`)],
+      },
+      ...summary.map(({ label, text }) => ({ kind: "text", text: [bold(`${label}:`), ` ${text}`] }) as const),
       ...(warning === "" ? [] : [{ kind: "text", icon: "warn", text: [warning] } as const]),
-      { kind: "small", text: ["To hand in an edited file: ", code(`/ops incident report save ${id}`)] },
+      {
+        kind: "small",
+        text: [
+          `Version ${version}, ${originText(report)} · `,
+          time(report.at),
+          " · To hand in an edited file: ",
+          code(`/ops incident report save ${id}`),
+        ],
+      },
     ],
     [
       { name: `${id}-report-v${version}.md`, title: `Report of ${id}, version ${version}`, text: markdown },

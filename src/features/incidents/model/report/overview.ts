@@ -1,17 +1,17 @@
-// Drafts the first sections of an incident report: the summary, and the impact with its durations.
+// Drafts two sections of an incident report: the response, and the impact with its times.
 import type { TimelineEntry } from "../../../../core/records/incident.ts";
-import { incidentRoles, serviceText } from "../../../../core/records/incident.ts";
+import { incidentRoles, isOngoing } from "../../../../core/records/incident.ts";
+import { pastText, presentText } from "../impact/text.ts";
 import { lengthText, zonedText } from "../message-parts.ts";
 import { diagnosisOf, entriesOf, lineMaker, type ReportFacts } from "./facts.ts";
 import type { ReportLine } from "./markdown.ts";
 
-export function summaryLines(facts: ReportFacts): readonly ReportLine[] {
+export function responseLines(facts: ReportFacts): readonly ReportLine[] {
   const { incident, merged } = facts;
-  const { service, severity, severityBy, roles, state } = incident;
+  const { severity, severityBy, roles, state } = incident;
   const line = lineMaker(facts);
   const [declared] = entriesOf(facts, "declared");
   const ended = entriesOf(facts, "state").at(-1);
-  const named = entriesOf(facts, "setting").findLast(({ text }) => text.includes(" set the service to "));
   const setBy =
     severityBy.kind === "proposed"
       ? "a proposal that nobody confirmed"
@@ -21,9 +21,6 @@ export function summaryLines(facts: ReportFacts): readonly ReportLine[] {
   const [given, ...later] = entriesOf(facts, "role");
   return [
     ...line("Drill", incident.isDrill ? "This was an exercise. It does not count in the figures." : null, declared),
-    ...line("Private", incident.isPrivate ? "Share this report only with the incident's members." : null),
-    ...line("What happened", declared?.text, declared),
-    ...line("Service", service && serviceText(service), named ?? declared),
     ...line("Severity", `${severity}, ${setBy}`, rated),
     ...line("Outcome", state === "resolved" ? ended?.text : `It is ${state}, and not resolved yet.`, ended),
     ...line("Roles", held.join(", ") || "Nobody took a role.", later.length === 0 ? given : undefined),
@@ -38,16 +35,15 @@ export function impactLines(facts: ReportFacts): readonly ReportLine[] {
   const line = lineMaker(facts);
   const states = entriesOf(facts, "state");
   const milestone = (label: string, at: number | null, among: readonly TimelineEntry[]) =>
-    at === null
-      ? []
-      : line(label, `${zonedText(at, zone)}, ${lengthText(at - declaredAt)} after it was declared`, nearest(among, at));
+    at === null ? [] : line(label, zonedText(at, zone), nearest(among, at));
   const isEstimated = startedAt < declaredAt;
-  const began = `${zonedText(startedAt, zone)}, ${lengthText(declaredAt - startedAt)} before it was declared, by the earliest evidence`;
+  const began = `${zonedText(startedAt, zone)}, by the earliest evidence`;
   const pause = openedAt > declaredAt ? ", including the time before it was reopened" : "";
   return [
     ...[incident, ...merged].flatMap((one) =>
-      line(one === incident ? "Symptoms" : `Symptoms in ${one.id}`, one.impact, diagnosisOf(facts, one)),
+      line(`Symptoms at the diagnosis${one === incident ? "" : ` of ${one.id}`}`, one.impact, diagnosisOf(facts, one)),
     ),
+    ...measuredLines(facts),
     ...line("Alerts", alerts.all === 0 ? null : `${alerts.all} fired, ${alerts.firing} still firing`),
     ...line(
       isEstimated ? "Duration (guess)" : "Duration",
@@ -63,6 +59,21 @@ export function impactLines(facts: ReportFacts): readonly ReportLine[] {
     ...milestone("Reopened", openedAt > declaredAt ? openedAt : null, states),
     ...milestone("Mitigated", mitigatedAt, states),
     ...milestone("Resolved", endedAt, states),
+  ];
+}
+
+function measuredLines(facts: ReportFacts): readonly ReportLine[] {
+  const { incident, zone } = facts;
+  const { measured } = incident;
+  if (measured === undefined) return [];
+  const { recoveredAt, relapses, metric } = measured;
+  const line = lineMaker(facts);
+  const by = metric === null ? "by the pods" : "by the metric";
+  return [
+    ...line("Worst", pastText(measured)),
+    ...line("Now", isOngoing(incident) ? presentText(measured) : null),
+    ...line("Recovered", recoveredAt === null ? null : `${zonedText(recoveredAt, zone)}, ${by}`),
+    ...line("Relapses", relapses === 0 ? null : String(relapses)),
   ];
 }
 

@@ -1,33 +1,65 @@
-// Names and describes the plots of an incident report, and fits a plot to the span of the incident.
+// Names and describes the plot of an incident report, and fits it to the span of the incident.
 
 import type { Picture } from "../../../../core/messages/picture.ts";
 import type { Incident } from "../../../../core/records/incident.ts";
 import { valueText } from "../../../../core/text/value-text.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
 import { zonedText } from "../message-parts.ts";
+import { type Recovery, recoveryIn } from "../recovery.ts";
+import type { ReportFacts } from "./facts.ts";
+import { changesIn, fixAmong } from "./fix.ts";
 
 /** The time shown before and after the incident, to show what is normal. */
 export const marginMs = 15 * minuteMs;
 
+const sameChangeMs = 5_000;
+export const recoveredMark = "recovered";
+
 export const plotName = (id: string, index: number): string => `${id}-plot-${index + 1}.png`;
 
-export function plotText({ title, series, unit, fromMs, untilMs }: Picture, zone: string): string {
+export function plotText({ title, series, unit, fromMs, untilMs, moments }: Picture, zone: string): string {
   const points = series.flatMap((one) => one.points.flatMap(([at, value]) => (value === null ? [] : [{ at, value }])));
   const [peak] = points.sort((a, b) => b.value - a.value);
   const highest =
     peak === undefined ? "No values." : `Peak: ${valueText(peak.value, unit)} at ${zonedText(peak.at, zone)}.`;
-  return `${title}, from ${zonedText(fromMs, zone)} to ${zonedText(untilMs, zone)}. ${highest}`;
+  const marks = moments.map(({ says }) => says).join(", ");
+  return `${title}, from ${zonedText(fromMs, zone)} to ${zonedText(untilMs, zone)}. ${highest}${marks === "" ? "" : ` Marked: ${marks}.`}`;
+}
+
+/** After reopening, only a later recovery counts. */
+export function recoveryOver(picture: Picture | undefined, incident: Incident): Recovery {
+  const { startedAt, declaredAt, openedAt, mitigatedAt, endedAt, measured } = incident;
+  // The time that the channel was told.
+  if (picture !== undefined && measured?.metric && measured.recoveredAt !== null) return { at: measured.recoveredAt };
+  const found = picture === undefined ? "unseen" : recoveryIn(picture, startedAt);
+  // A plot that was read earlier says nothing about the incident's end.
+  if (found === "not-yet") return (picture?.untilMs ?? 0) >= (mitigatedAt ?? endedAt ?? 0) ? found : "unseen";
+  return found !== "unseen" && openedAt > declaredAt && found.at < openedAt ? "unseen" : found;
 }
 
 /**
- * Cuts the plot shortly after the incident's end and marks its milestones. Metrics are read until now, which may be
- * much later.
+ * Cuts the plot shortly after the incident's end, since metrics are read until now, which may be much later. Beside its
+ * releases it marks the changes, the fix among them, and the recovery.
  */
-export function overIncident(picture: Picture, { declaredAt, mitigatedAt, endedAt }: Incident, zone: string): Picture {
-  const untilMs = Math.min(picture.untilMs, (endedAt ?? picture.untilMs) + marginMs);
-  const moments = Object.entries({ declared: declaredAt, mitigated: mitigatedAt, resolved: endedAt }).flatMap(
-    ([says, atMs]) => (atMs === null ? [] : [{ atMs, says }]),
-  );
-  const series = picture.series.map(({ name, points }) => ({ name, points: points.filter(([at]) => at <= untilMs) }));
-  return { ...picture, untilMs, zone, moments, series };
+export function overIncident(whole: Picture, { incident, deeds }: Pick<ReportFacts, "incident" | "deeds">): Picture {
+  const { mitigatedAt, endedAt } = incident;
+  const untilMs = Math.min(whole.untilMs, (endedAt ?? whole.untilMs) + marginMs);
+  const series = whole.series.map(({ name, points }) => ({ name, points: points.filter(([at]) => at <= untilMs) }));
+  const picture = { ...whole, untilMs, series };
+  const recovery = recoveryOver(picture, incident);
+  const fix = fixAmong(deeds, incident, recovery);
+  const changes = changesIn(deeds, incident).map((one) => ({
+    atMs: one.change.at,
+    says: one === fix ? `fix: ${one.change.verb}` : one.change.verb,
+  }));
+  // A change of the pod template makes a release, which needs no mark of its own.
+  const releases = whole.moments.filter(({ atMs }) => !changes.some((one) => Math.abs(one.atMs - atMs) < sameChangeMs));
+  const end =
+    typeof recovery === "string"
+      ? {
+          atMs: mitigatedAt ?? endedAt ?? Number.POSITIVE_INFINITY,
+          says: mitigatedAt === null ? "resolved" : "mitigated",
+        }
+      : { atMs: recovery.at, says: recoveredMark };
+  return { ...picture, moments: [...releases, ...changes, end].filter(({ atMs }) => atMs <= untilMs) };
 }

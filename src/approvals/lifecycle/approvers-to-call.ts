@@ -1,0 +1,80 @@
+// Chooses the few approvers who get a direct message at once: enough for the quorum, and some in reserve.
+import { createHash } from "node:crypto";
+import type { PersonRef } from "../../core/person.ts";
+import type { Request } from "../../core/records/request.ts";
+import { dayMs } from "../../core/time/duration.ts";
+import { approversOf } from "../quorum/counting-votes.ts";
+import { type Candidate, waitingFor } from "../quorum/eligible.ts";
+import { canHelp, groupsOf, openPart, solve, type Voter } from "../quorum/quorum.ts";
+import { approvingGroups, bestSlotsOn, canonicalHumanId, rightsOn } from "../quorum/voting-rights.ts";
+import type { OnCallByGroup } from "./approvers-to-notify.ts";
+
+export interface CallFacts {
+  readonly candidates: readonly Candidate[];
+  readonly shifts: OnCallByGroup;
+  /** User ids that are notified anyway, or were before. They count towards the quorum. */
+  readonly notified: ReadonlySet<string>;
+  /** User ids of those who work on the request's incident. */
+  readonly involved: readonly string[];
+  /** In a P0 or P1, and for a reminder: people who are not on call are called too, and twice as many as are needed. */
+  readonly isUrgent: boolean;
+  readonly now: number;
+}
+
+/** Pure. Only people whose approval would count now, so never the requester. */
+export function approversToCall(request: Request, facts: CallFacts): readonly PersonRef[] {
+  const { requirement } = request;
+  if (requirement === null || requirement.ping === "none") return [];
+  const { candidates, shifts, notified, isUrgent } = facts;
+  const able = new Set(waitingFor(request, candidates).eligible.map(({ userId }) => userId));
+  const unscheduled = groupsOf(requirement.need).filter((group) => !shifts.has(group));
+  const mayBeCalled = (one: Candidate): boolean =>
+    isUrgent ||
+    notified.has(one.person.userId) ||
+    approvingGroups(rightsOn(request, one.person.human, one)).some((group) => unscheduled.includes(group));
+  const away = new Set(candidates.flatMap(({ lent = [] }) => lent.map(({ by }) => by.userId)));
+  const pool = inOrder(
+    candidates.filter((one) => able.has(one.person.userId) && mayBeCalled(one)),
+    { ...facts, away },
+  );
+
+  const voted = approversOf(request, new Map(candidates.map((one) => [one.person.human, one])));
+  const open = openPart(requirement.need, voted);
+  const quorumFrom = (people: readonly Candidate[]): readonly Candidate[] => {
+    const voters: Voter[] = [...voted];
+    const chosen: Candidate[] = [];
+    for (const one of people) {
+      const slots = bestSlotsOn({ ...request, requirement }, one.person.human, one);
+      if (!canHelp(open, voters, slots)) continue;
+      chosen.push(one);
+      voters.push({ human: canonicalHumanId(one.person.human, one.alsoKnownAs), ...slots });
+      if (solve(open, voters).met) break;
+    }
+    return chosen;
+  };
+  const first = quorumFrom(pool);
+  const isCovered = first.every(({ person }) => notified.has(person.userId));
+  const reserve = quorumFrom(pool.filter((one) => !first.includes(one) && !away.has(one.person.userId)));
+  return [...first, ...(isUrgent ? reserve : reserve.slice(0, isCovered ? 0 : 1))].map(({ person }) => person);
+}
+
+/** Whoever has a stand-in comes last. Among equals the order changes daily, so that it is not always the same people. */
+function inOrder(
+  people: readonly Candidate[],
+  { notified, shifts, involved, away, now }: CallFacts & { readonly away: ReadonlySet<string> },
+): readonly Candidate[] {
+  const onCall = new Set([...shifts.values()].flatMap((userIds) => [...(userIds ?? [])]));
+  const rankOf = (userId: string): number => {
+    if (away.has(userId)) return 4;
+    return [notified.has(userId), onCall.has(userId), involved.includes(userId), true].indexOf(true);
+  };
+  const day = Math.floor(now / dayMs);
+  return people
+    .map((one) => ({
+      one,
+      rank: rankOf(one.person.userId),
+      turn: createHash("sha256").update(`${day} ${one.person.userId}`).digest().readUInt32BE(),
+    }))
+    .sort((a, b) => a.rank - b.rank || a.turn - b.turn)
+    .map(({ one }) => one);
+}

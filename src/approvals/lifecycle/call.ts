@@ -1,0 +1,67 @@
+// Lifecycle step that calls approvers by direct message: for a new stage, for a P0 or P1, or as the requester's reminder.
+
+import { isHuman, type Person, type PersonRef } from "../../core/person.ts";
+import type { Called, Request } from "../../core/records/request.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { formatNextOpening, isOpenAt } from "../quorum/hours.ts";
+import { audit } from "./audit-events.ts";
+import type { LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
+import { requestDetailsHint } from "./messages.ts";
+
+type CallEvent = Extract<LifecycleEvent, { kind: "call" }>;
+
+/** A request is called for its incident's severity once, and reminded of once. The caller has chosen people who can approve. */
+export function call(request: Request, event: CallEvent, { now }: LifecycleContext): Stepped | Refusal {
+  const { people, severity, by } = event;
+  const wrong = by === undefined ? null : checkRemind(request, by, now);
+  if (wrong !== null) return wrong;
+  const before = request.asked?.userIds ?? [];
+  const isAgain = by !== undefined || (severity !== undefined && request.called?.severity === undefined);
+  const userIds = people.map(({ userId }) => userId).filter((userId) => isAgain || !before.includes(userId));
+  if (request.state !== "pending" || request.version !== event.version || userIds.length === 0)
+    return refuse("already-so", `Nobody can be called for ${request.id} now.`, requestDetailsHint(request));
+  const next: Request = {
+    ...request,
+    asked: { rung: 0, ...request.asked, userIds: [...new Set([...before, ...userIds])] },
+    called: {
+      ...withPeople(request.called, people),
+      ...(severity === undefined ? {} : { severity }),
+      ...(isAgain ? { alerted: { at: now, userIds } } : {}),
+    },
+    ...(by === undefined ? {} : { remindedAt: now }),
+  };
+  const why = by !== undefined ? "reminder" : isAgain ? "incident" : "can";
+  const details = { ring: 1, asked: userIds, why };
+  return {
+    request: next,
+    effects: [audit("approvers.asked", next, { ...(by === undefined ? {} : { by }), details }), { kind: "card" }],
+  };
+}
+
+export function withPeople(called: Called | undefined, more: readonly PersonRef[]): Called {
+  const { skipReason: _, people, ...rest } = called ?? { people: [] };
+  return { ...rest, people: [...new Map([...people, ...more].map((one) => [one.userId, one])).values()] };
+}
+
+export function checkRemind(request: Request, by: Person, now: number): Refusal | null {
+  const { id, requester, state, requirement } = request;
+  const hint = requestDetailsHint(request);
+  if (!isHuman(by, requester.human))
+    return refuse("not-yours", `You can't remind of ${id}: only ${requester.name}, who requested it, can.`, hint);
+  if (state === "planned")
+    return refuse("request-not-posted", `The card of ${id} is still being posted.`, "Try again in a moment.");
+  if (state !== "pending" || requirement === null || now >= request.expiresAt)
+    return refuse("request-over", `${id} no longer waits for approvals.`, hint);
+  const whoCan = `To see who can approve it: \`/ops why ${id}\``;
+  if (request.remindedAt !== undefined)
+    return refuse("already-so", `You have already reminded the approvers of ${id}. That works once.`, whoCan);
+  if (requirement.ping === "none")
+    return refuse("denied-by-policy", `The policy says that nobody is called for ${id}.`, whoCan);
+  const { hours = [] } = requirement;
+  if (isOpenAt(hours, now)) return null;
+  return refuse(
+    "outside-hours",
+    `Nobody can approve ${id} before ${formatNextOpening(hours, now)}.`,
+    "Remind them from then on.",
+  );
+}

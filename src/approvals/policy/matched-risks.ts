@@ -1,0 +1,26 @@
+// Says which of a request's risks a rule may have matched, so that approvers are always shown those.
+
+import type { Policy, Rule } from "../../core/policy/policy.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
+import { agentsRule } from "../../core/records/agent.ts";
+import type { Request } from "../../core/records/request.ts";
+
+export type IsMatched = (risk: RiskFact) => boolean;
+
+/** In doubt a risk counts as matched: under another policy than decided the request, and where an `if` reads the risks. */
+export function matchedRisks(policy: Policy, request: Pick<Request, "rules" | "policyDigest">): IsMatched {
+  const isGone = (name: string): boolean => name !== agentsRule && !policy.rules.some((rule) => rule.name === name);
+  if (policy.digest !== request.policyDigest || request.rules.some(isGone)) return () => true;
+  // A request names only the rules that ask for approvals. One that allows may have replaced a stricter one.
+  const rules = policy.rules.filter(({ name, effect }) => effect.kind === "allow" || request.rules.includes(name));
+  return (risk) => rules.some((rule) => asksAbout(rule, risk));
+}
+
+function asksAbout({ match }: Rule, { kind, isKnown, countsAsNew }: RiskFact): boolean {
+  const isNew = isKnown !== true || countsAsNew === true;
+  return (
+    match.risks.includes(kind) ||
+    (isNew && match.newRisks?.includes(kind) === true) ||
+    /\brisks\b/.test(match.if?.expression ?? "")
+  );
+}

@@ -1,0 +1,50 @@
+// Renders the undo that is approved with a change: what it does, when it runs, and what became of it.
+
+import { bold, code, type Piece, time } from "../../core/messages/message.ts";
+import { expiredUnused } from "../../core/records/auto-undo.ts";
+import type { Plan } from "../../core/records/plan.ts";
+import { isOver, type Request } from "../../core/records/request.ts";
+import { formatDuration } from "../../core/time/duration.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+
+/** The approvals cover it, so it stands open wherever people decide. */
+export function plannedUndoParts({ undoIfWorse: undo, risks }: Plan): readonly Piece[] {
+  if (undo === undefined) return [];
+  const condition = `The bot does this by itself, once, if the rollout fails, pods crash or errors rise, until ${formatDuration(undo.windowMs)} after the rollout.`;
+  const own = undo.risks.filter((risk) => risk.isKnown !== true && !risks.some(({ says }) => says === risk.says));
+  return [
+    { kind: "text", icon: "undo", text: [bold("Undo if worse:"), ` ${undo.title}. ${condition}`] },
+    ...own.map(({ level, says }): Piece => ({ kind: "text", icon: level, text: [`Risk of the undo: ${says}`] })),
+  ];
+}
+
+/** For the card of a change with an undo, and for the card of that undo. */
+export function autoUndoParts(request: Request): readonly Piece[] {
+  const { plan, autoUndo, undoes, endedAt, state } = request;
+  if (undoes !== undefined) {
+    const deadline = state === "approved" ? [" It expires ", time(undoes.until), "."] : [];
+    const how = undoes.isByBreakGlass === true ? "covered by its break-glass" : "approved with it";
+    const text = [bold("Automatic undo"), " of ", code(undoes.request), `, ${how}. ${undoes.why}`];
+    return [{ kind: "text", icon: "undo", text: [...text, ...deadline] }];
+  }
+  if (autoUndo === undefined) return isOver(request) ? [] : plannedUndoParts(plan);
+  if (autoUndo.state !== "armed") {
+    const verdict = request.afterChange?.verdict;
+    // The check may find harm after the undo has expired.
+    const isTooLate = autoUndo.says === expiredUnused && verdict?.kind === "worse";
+    // The line above it has the verdict.
+    const says = isTooLate
+      ? "NOT undone: Its window has ended."
+      : autoUndo.says.replace(verdict?.brief ?? "", "").trim();
+    return [{ kind: "text", icon: "undo", text: sentence(says) }];
+  }
+  if (endedAt === null || plan.undoIfWorse === undefined) return plannedUndoParts(plan);
+  const { title, windowMs } = plan.undoIfWorse;
+  return [
+    { kind: "text", icon: "undo", text: [bold("Undo if worse"), " until ", time(endedAt + windowMs), `: ${title}.`] },
+  ];
+}
+
+/** Whether the undo can still be called off. */
+export const mayStillUndo = ({ autoUndo }: Request): boolean =>
+  autoUndo?.state === "armed" || autoUndo?.state === "held";

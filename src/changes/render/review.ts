@@ -1,0 +1,48 @@
+// Renders what stands beside a waiting request wherever it is shown: the button to vote, who was called, and Remind.
+
+import type { Button, Text } from "../../core/messages/message.ts";
+import type { Called, Request } from "../../core/records/request.ts";
+
+/** The value grants nothing: dispatch checks the message that it was pressed on, and renders the form from the store. */
+export function reviewButton({ id, version }: Pick<Request, "id" | "version">): Button {
+  return { action: "open-approve", label: "Review and approve", style: "primary", value: `${id}:${version}` };
+}
+
+/** None once the request no longer waits for approvals. */
+export function reviewButtons(request: Pick<Request, "id" | "version" | "state">): readonly Button[] {
+  return isWaiting(request) ? [reviewButton(request)] : [];
+}
+
+/** For the requester. None where it would be refused. */
+export function remindButtons(request: Request): readonly Button[] {
+  const skipReason = request.called?.skipReason;
+  if (!isWaiting(request) || request.remindedAt !== undefined || skipReason === "rule" || skipReason === "hours")
+    return [];
+  return [{ action: "run-command", label: "Remind", value: `remind ${request.id}` }];
+}
+
+/** Further people are only counted. */
+const maxNames = 5;
+
+const nobody: Readonly<Record<NonNullable<Called["skipReason"]>, string>> = {
+  rule: "Nobody was called: the policy says not to.",
+  hours: "Nobody was called yet: approvers are called when their hours begin.",
+  unknown: "Nobody could be called. Ask somebody who can approve.",
+};
+
+/** "Called: Ben and Finn." Names are plain text, so the line notifies nobody. Empty if there is nothing to say. */
+export function calledText(request: Pick<Request, "state" | "called" | "remindedAt">): Text {
+  const { called, remindedAt } = request;
+  if (called === undefined || !isWaiting(request)) return [];
+  if (called.people.length === 0) return [nobody[called.skipReason ?? "unknown"]];
+  return [`${remindedAt === undefined ? "Called" : "Called and reminded"}: ${formatCalled(called.people)}.`];
+}
+
+/** "Ben, Chloe and Finn" */
+export function formatCalled(people: Called["people"]): string {
+  const all = people.map(({ name }) => name).sort();
+  const names = all.length <= maxNames + 1 ? all : [...all.slice(0, maxNames), `${all.length - maxNames} others`];
+  return [names.slice(0, -1).join(", "), ...names.slice(-1)].filter((part) => part !== "").join(" and ");
+}
+
+const isWaiting = ({ state }: Pick<Request, "state">): boolean => state === "planned" || state === "pending";

@@ -1,0 +1,89 @@
+// Checks that watches can work: their account, the rules for it and for `watch`, and the rights in each cluster.
+
+import { mayEverUse, rulesLettingIn } from "../../approvals/policy/may-ever.ts";
+import { accountPerson } from "../../core/account.ts";
+import type { AccountConfig, Config } from "../../core/config/config.ts";
+import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
+import { watchRule } from "../../core/records/watch.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { accessTo } from "../../features/watches/model/reads.ts";
+import { readRule } from "../../features/watches/model/setup.ts";
+import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
+import { annotationRules, watchesUser } from "../../kubernetes/rbac-watches.ts";
+import { withClusters } from "../clusters.ts";
+import { type Check, type Finding, ok, warn } from "./finding.ts";
+import { accessesOf, applyRbac, briefly, formatAccess, reviewsOf } from "./reviews.ts";
+
+/** An account that is bound only in later ones gets a warning. */
+const maxNamespacesTried = 100;
+
+export const checkWatches: Check = async ({ clusters, config }) => {
+  const { account: usual, channels } = config.watches;
+  const accounts = config.accounts.filter(({ name }) => name === usual || channels.some((one) => one.account === name));
+  const mayWatch = config.clusters.some(
+    (one) => rulesLettingIn(config.policy, { name: "watch", kind: "own" }, one).length > 0,
+  );
+  if (accounts.length === 0) return [];
+  const ofRules = [
+    ...(mayWatch || channels.length > 0
+      ? []
+      : [warn("watches", "No rule names the verb watch, so nobody can begin one.", `Add the rule ${watchRule}`)]),
+    ...accounts
+      .filter((one) => !mayEverUse(config.policy, "diagnose", "read", accountPerson(one, "UTC")))
+      .map(({ name }) => warn("watches", `No rule lets the account ${name} read.`, `Add the rule ${readRule(name)}`)),
+  ];
+  const reached = clusters.filter(({ trouble }) => trouble === null);
+  if (reached.length < clusters.length || reached.length === 0) return ofRules;
+  const ofClusters = await withClusters(config, async ({ clusters: open }) => [
+    await checkNamespaces(open, config),
+    ...(await Promise.all(
+      reached.map(async (inspected) => {
+        const cluster = open.get(inspected.name);
+        const found =
+          cluster === null ? [] : await Promise.all(accounts.map((one) => checkAccount(cluster, inspected, one)));
+        return [...found, ...(await checkAnnotations(inspected, config))];
+      }),
+    )),
+  ]);
+  return [...ofRules, ...ofClusters.flat()];
+};
+
+async function checkAccount(cluster: Cluster, inspected: InspectedCluster, account: AccountConfig): Promise<Finding> {
+  const what = `watches in ${inspected.name}`;
+  const mayList = async (namespace: string | null): Promise<boolean> => {
+    const answer = await cluster.mayDo(account, accessTo("pods", namespace));
+    return !isRefusal(answer) && answer.allowed;
+  };
+  if (await mayList(null)) return ok(what, `The account ${account.name} may read in all namespaces.`);
+  const all = await cluster.namespaces();
+  const readable: string[] = [];
+  for (const namespace of isRefusal(all) ? [] : all.slice(0, maxNamespacesTried))
+    if (await mayList(namespace)) readable.push(namespace);
+  if (readable.length > 0) return ok(what, `The account ${account.name} may read in ${briefly(readable)}.`);
+  const bind = `Bind a role to it: kubectl -n NAMESPACE create rolebinding watches --clusterrole view --user ${account.user}`;
+  const fix = account.user === watchesUser ? applyRbac(inspected) : bind;
+  return warn(what, `The account ${account.name} may list no pods, so its watches show nothing.`, fix);
+}
+
+/** A watch of a misspelt namespace would stay silent. A cluster that can't list its namespaces may have any. */
+async function checkNamespaces(clusters: Clusters, { watches }: Config): Promise<readonly Finding[]> {
+  const named = watches.channels.flatMap(({ channel, watch }) => watch.map((one) => ({ ...one, channel })));
+  if (named.length === 0) return [];
+  const listed = await Promise.all(
+    clusters.all().map(async ({ name }) => ({ name, found: (await clusters.get(name)?.namespaces()) ?? [] })),
+  );
+  return named.flatMap(({ channel, namespace, clusters: only }) => {
+    const there = listed.filter(({ name }) => only?.includes(name) ?? true);
+    if (namespace === undefined || there.some(({ found }) => isRefusal(found) || found.includes(namespace))) return [];
+    const saw = `There is no namespace ${namespace} in ${briefly(there.map(({ name }) => name))}.`;
+    return [warn(`watches of ${channel}`, saw, "Correct it under watches.channels, unless it is yet to be created.")];
+  });
+}
+
+async function checkAnnotations(cluster: InspectedCluster, { watches }: Config): Promise<readonly Finding[]> {
+  const missing =
+    watches.channels.length === 0 ? [] : await reviewsOf(cluster).denied(accessesOf(annotationRules, null));
+  if (missing.length === 0) return [];
+  const saw = `The bot may not ${missing.map(formatAccess).join(", ")}, so their annotations begin no watch.`;
+  return [warn(`annotations in ${cluster.name}`, saw, applyRbac(cluster))];
+}

@@ -1,0 +1,27 @@
+// Lets channels watch their services: the account that reads, and the rules for it and for `watch`.
+import { at, listAt } from "../../core/json/json.ts";
+import { watchesUser } from "../../kubernetes/rbac-watches.ts";
+import type { Draft } from "./draft.ts";
+
+const rules = ["policy", "rules"];
+const asAccount = { actions: "read", subjects: "account:watches", assurance: "none" };
+
+export function addWatches({ config }: Draft, groups: readonly string[]): void {
+  config.addNamed(["accounts"], { name: "watches", title: "Watches", user: watchesUser });
+  config.set(["watches"], { account: "watches" });
+  config.addNamed(rules, { name: "watch", when: { verbs: "watch", groups }, allow: true });
+  config.addNamed(rules, { name: "watch-reads", when: asAccount, allow: true });
+}
+
+/** Call it after a cluster's tools were added. */
+export function addWatchedSystems({ config }: Draft, cluster: string): void {
+  if (config.find(rules, "watch-reads") === null) return;
+  const named = listAt(config.json, ...rules).flatMap((rule) =>
+    at(rule, "when", "subjects") === asAccount.subjects ? (at(rule, "when", "system") ?? []) : [],
+  );
+  const system = ["prometheus", "alertmanager"].filter(
+    (name) => listAt(config.json, name).length > 0 && !named.includes(name),
+  );
+  if (system.length > 0)
+    config.addNamed(rules, { name: `${cluster}-watch-systems`, when: { system, ...asAccount }, allow: true });
+}

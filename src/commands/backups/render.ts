@@ -1,0 +1,129 @@
+// Renders the answer of `backups`, worst system first, in lines that wrap on a phone.
+import { gapParts } from "../../changes/render/gaps.ts";
+import { fullName, typedName } from "../../core/kube/kube.ts";
+import {
+  type Button,
+  bold,
+  code,
+  type Icon,
+  type Message,
+  message,
+  type Part,
+  type Piece,
+  type Text,
+} from "../../core/messages/message.ts";
+import { formatKubectlAge } from "../../core/time/duration.ts";
+import {
+  type BackupAttempt,
+  type BackupSystem,
+  backupLabel,
+  type FoundBackups,
+} from "../../kubernetes/backups/system.ts";
+import {
+  annotationOf,
+  type BackupState,
+  type BackupStatus,
+  backupStates,
+  backupStatusOf,
+  defaultRpo,
+  rpoAnnotation,
+} from "./status.ts";
+
+const verifyAnnotation = "countersign.dev/verify";
+/** Somebody who may annotate must not be able to put a flag, parameter or path into another person's command. */
+const plainName = /^[a-z0-9][a-z0-9-]{0,62}$/;
+const maxGaps = 10;
+
+const icons: Readonly<Record<BackupState, Icon>> = {
+  overdue: "stop",
+  failing: "stop",
+  unknown: "warn",
+  paused: "warn",
+  "within RPO": "ok",
+};
+
+export function render({ systems, gaps }: FoundBackups, now: number): Message {
+  const statuses = systems
+    .map((system) => backupStatusOf(system, now))
+    .sort(
+      (a, b) => backupStates.indexOf(a.state) - backupStates.indexOf(b.state) || (a.good?.at ?? 0) - (b.good?.at ?? 0),
+    );
+  const summary = summaryOf(statuses, gaps);
+  const isWell = gaps.length === 0 && statuses[0]?.state === "within RPO";
+  const parts: Part[] = [{ kind: "heading", icon: isWell ? "ok" : "warn", text: summary }];
+  parts.push(...gapParts(gaps.slice(0, maxGaps)));
+  const toSee = "To see them, name a namespace: `/ops backups NAMESPACE`";
+  if (gaps.length > maxGaps)
+    parts.push({ kind: "small", text: [`and ${gaps.length - maxGaps} more that were not read. ${toSee}`] });
+  if (statuses.length > 0) parts.push({ kind: "list", rows: statuses.map((one) => rowOf(one, now)), toSee });
+  else if (gaps.length === 0)
+    parts.push({
+      kind: "text",
+      text: [
+        "A CronJob or Job is listed once it has the label ",
+        code(`${backupLabel}: SYSTEM`),
+        ". Velero Schedules and CloudNativePG Clusters need none.",
+      ],
+    });
+  return message(summary, parts);
+}
+
+function summaryOf(statuses: readonly BackupStatus[], gaps: readonly string[]): string {
+  if (statuses.length === 0) return gaps.length === 0 ? "No backups found" : "Backups: unknown";
+  const counts = [...Map.groupBy(statuses, ({ state }) => state)].map(([state, some]) => `${some.length} ${state}`);
+  return `Backups${gaps.length === 0 ? "" : " (incomplete)"}: ${counts.join(", ")}`;
+}
+
+function rowOf(status: BackupStatus, now: number): readonly Piece[] {
+  const { system, state } = status;
+  const lines = [[ageLine(status, now)], ...remarksOf(status, now), [code(fullName(system.sources[0].ref))]];
+  const buttons = buttonsOf(system);
+  return [
+    {
+      kind: "text",
+      icon: icons[state],
+      text: [bold(system.name), `: ${state}`, ...lines.flatMap((line) => ["\n", ...line])],
+    },
+    ...(buttons.length === 0 ? [] : [{ kind: "buttons", buttons } as const]),
+  ];
+}
+
+export function ageLine({ system, good, rpoMs, isAhead }: BackupStatus, now: number): string {
+  const last =
+    good === undefined
+      ? "No good backup found."
+      : `Last good backup ${isAhead ? "is dated in the future" : ago(good, now)}.`;
+  const rpo = annotationOf(system, rpoAnnotation) ?? `${defaultRpo} (default)`;
+  if (rpoMs !== null) return `${last} RPO ${rpo}.`;
+  return `${last} ${rpoAnnotation} is ${quoted(rpo)}, not a duration like 90m, 6h or 7d.`;
+}
+
+function remarksOf({ system, failed, running }: BackupStatus, now: number): readonly Text[] {
+  const lines: Text[] = [];
+  if (failed !== undefined) {
+    const verb = failed.ref.kind.kind === "Job" ? "logs" : "describe";
+    lines.push([`A backup failed ${ago(failed, now)}: `, code(`/ops ${verb} ${typedName(failed.ref)}`)]);
+  }
+  if (running !== undefined) lines.push([`${running.ref.name} from ${ago(running, now)} has not finished.`]);
+  if (system.trouble !== undefined) lines.push([system.trouble]);
+  if (system.isPaused) lines.push(["Its schedule is paused."]);
+  if (!system.isWhole) lines.push(["Not everything about it could be read."]);
+  const runbook = annotationOf(system, verifyAnnotation);
+  if (runbook !== undefined && !plainName.test(runbook))
+    lines.push([`${verifyAnnotation} is ${quoted(runbook)}, not a runbook's name.`]);
+  return lines;
+}
+
+function buttonsOf(system: BackupSystem): readonly Button[] {
+  const runbook = annotationOf(system, verifyAnnotation) ?? "";
+  const button = (label: string, value: string): Button => ({ action: "run-command", label, value });
+  return [
+    ...(system.start === null ? [] : [button("Back up now", `backup ${typedName(system.start)}`)]),
+    ...(plainName.test(runbook) ? [button("Verify", `run ${runbook}`)] : []),
+  ];
+}
+
+const ago = ({ at }: BackupAttempt, now: number): string => `${formatKubectlAge(Math.max(0, now - at))} ago`;
+
+/** Short and on one line, so that an annotation can't pass for a row or a command. */
+const quoted = (text: string): string => `“${text.slice(0, 40).replace(/[\s`]+/g, " ")}${text.length > 40 ? "…" : ""}”`;

@@ -1,0 +1,60 @@
+// Judges a system's backups against its recovery point objective (RPO).
+import { at } from "../../core/json/json.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
+import { readDuration } from "../../core/verbs/params.ts";
+import type { BackupAttempt, BackupSystem } from "../../kubernetes/backups/system.ts";
+
+export const rpoAnnotation = "countersign.dev/rpo";
+export const defaultRpo = "24h";
+/** How far a cluster's clock may be ahead of the bot's. */
+const skewMs = 5 * minuteMs;
+
+/** The worst first. */
+export const backupStates = ["overdue", "failing", "unknown", "paused", "within RPO"] as const;
+export type BackupState = (typeof backupStates)[number];
+
+export interface BackupStatus {
+  readonly system: BackupSystem;
+  readonly state: BackupState;
+  readonly good: BackupAttempt | undefined;
+  /** `failed` and `running` are set only if no good backup came after them. */
+  readonly failed: BackupAttempt | undefined;
+  readonly running: BackupAttempt | undefined;
+  /** null: the annotation is unreadable. */
+  readonly rpoMs: number | null;
+  /** The last good backup is dated in the future. */
+  readonly isAhead: boolean;
+}
+
+export function annotationOf({ sources }: BackupSystem, name: string): string | undefined {
+  return sources
+    .map(({ object }) => at(object, "metadata", "annotations", name))
+    .find((one) => typeof one === "string");
+}
+
+export function backupStatusOf(system: BackupSystem, now: number): BackupStatus {
+  const attempts = system.attempts.toSorted((a, b) => b.at - a.at);
+  const good = attempts.find(
+    ({ outcome, expiresAt }) => outcome === "succeeded" && (expiresAt === undefined || expiresAt > now),
+  );
+  const since = (outcome: BackupAttempt["outcome"]) =>
+    attempts.find((one) => one.outcome === outcome && one.at >= (good?.at ?? 0));
+  const rpo = readDuration(annotationOf(system, rpoAnnotation) ?? defaultRpo);
+  const facts = {
+    system,
+    good,
+    failed: since("failed"),
+    running: since("running"),
+    rpoMs: isRefusal(rpo) ? null : rpo,
+    isAhead: good !== undefined && good.at > now + skewMs,
+  };
+  return { ...facts, state: stateOf(facts, now) };
+}
+
+function stateOf({ system, good, failed, rpoMs, isAhead }: Omit<BackupStatus, "state">, now: number): BackupState {
+  if (system.isWhole && (good === undefined || (rpoMs !== null && now - good.at > rpoMs))) return "overdue";
+  if (failed !== undefined || system.trouble !== undefined) return "failing";
+  if (!system.isWhole || rpoMs === null || isAhead) return "unknown";
+  return system.isPaused ? "paused" : "within RPO";
+}

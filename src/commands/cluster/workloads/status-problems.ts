@@ -1,0 +1,126 @@
+// Renders the problems in the answer of `status`: one line for each, then the next steps.
+import { fullName, type ObjectRef } from "../../../core/kube/kube.ts";
+import { folded } from "../../../core/messages/folded.ts";
+import { type Button, bold, code, type Piece } from "../../../core/messages/message.ts";
+import type { OverviewScope, UnhealthyPod, WorkloadRow } from "../../../core/ports/clusters.ts";
+import { counted } from "../../../core/text/plural.ts";
+import { formatKubectlAge } from "../../../core/time/duration.ts";
+import { shortImage } from "../../../kubernetes/images.ts";
+import type { FailedRun } from "./status-runs.ts";
+
+interface Problems {
+  readonly cluster: string;
+  readonly scope: OverviewScope;
+  readonly bad: readonly WorkloadRow[];
+  readonly failed: readonly FailedRun[];
+  readonly pods: readonly UnhealthyPod[];
+  /** False where there are only pods that ended and were left over. */
+  readonly isUnwell: boolean;
+}
+
+/** How many workloads and runs get a line, and how many pods are listed. The rest are counted. */
+export const maxExplained = 5;
+const listedPods = 10;
+/** What one overflow menu holds. */
+const maxInMenu = 5;
+
+export const imagesOf = (row: WorkloadRow): string => row.images.map(shortImage).join(", ");
+
+export function problemParts(problems: Problems): readonly Piece[] {
+  const { scope, pods } = problems;
+  const [bad, failed] = [problems.bad.slice(0, maxExplained), problems.failed.slice(0, maxExplained)];
+  const { explained = [], others = [] } = Object.groupBy(pods, (pod) =>
+    [...bad, ...failed].some(({ object }) => belongsTo(pod, object)) ? "explained" : "others",
+  );
+  const moreFailed = problems.failed.length - failed.length;
+  return [
+    ...bad.flatMap((row) => workloadLine(row, pods, scope.kind === "workload")),
+    ...failed.map(({ object, says }) =>
+      warning([code(`${object.namespace}/${object.kind.singular}/${object.name}`), ` ${says}`]),
+    ),
+    ...(moreFailed > 0 ? [{ kind: "small", text: [`and ${moreFailed} more that failed`] } as const] : []),
+    ...podLines(others),
+    ...(problems.isUnwell ? [nextSteps(problems)] : []),
+    ...folded(`${counted(explained.length, "pod")} in trouble`, podLines(explained)),
+  ];
+}
+
+const warning = (text: Extract<Piece, { kind: "text" }>["text"]): Piece => ({ kind: "text", icon: "warn", text });
+
+function belongsTo(pod: UnhealthyPod, { kind, namespace, name }: ObjectRef): boolean {
+  if (pod.namespace !== namespace) return false;
+  // A CronJob names its Jobs after the minute of their start.
+  if (kind.kind === "CronJob") return pod.workload.replace(/-\d+$/, "") === `Job/${name}`;
+  return pod.workload === `${kind.kind}/${name}`;
+}
+
+/** `isNamed`: the heading has the workload's name, health, images and count already. */
+function workloadLine(row: WorkloadRow, pods: readonly UnhealthyPod[], isNamed: boolean): readonly Piece[] {
+  const { object, says } = row;
+  const own = pods.filter((pod) => belongsTo(pod, object));
+  const reasons = [...Map.groupBy(own, (pod) => pod.reason)].map(
+    ([reason, { length }]) => `${counted(length, "pod")}: ${reason}`,
+  );
+  const ready = `${row.ready} of ${row.desired} ready`;
+  const why = [...(reasons.length === 0 ? [] : [reasons.join(", ")]), ...(says === ready ? [] : [says])].join(" · ");
+  if (isNamed) return why === "" ? [] : [warning([why])];
+  const kind = object.kind.shortNames[0] ?? object.kind.singular;
+  const facts = [...(why.includes(ready) ? [] : [ready]), imagesOf(row)].filter((one) => one !== "");
+  return [
+    warning([
+      code(`${object.namespace}/${kind}/${object.name}`),
+      " ",
+      bold(row.health),
+      ...facts.map((one) => ` · ${one}`),
+    ]),
+    ...(why === "" ? [] : [{ kind: "small", text: [why] } as const]),
+  ];
+}
+
+function podLines(pods: readonly UnhealthyPod[]): readonly Piece[] {
+  const lines = pods.slice(0, listedPods).map(
+    (pod): Piece => ({
+      kind: "text",
+      text: [
+        code(`${pod.namespace}/${pod.name}`),
+        ` ${pod.reason}, ${counted(pod.restarts, "restart")}, for ${formatKubectlAge(pod.sinceMs)}`,
+      ],
+    }),
+  );
+  const more = pods.length - lines.length;
+  return more === 0 ? lines : [...lines, { kind: "small", text: [`and ${counted(more, "more pod")} in trouble`] }];
+}
+
+export function podTable(pods: readonly UnhealthyPod[]): readonly Piece[] {
+  const rows = pods
+    .slice(0, listedPods)
+    .map((pod) => [pod.name, pod.reason, String(pod.restarts), formatKubectlAge(pod.sinceMs)]);
+  return rows.length === 0 ? [] : [{ kind: "table", columns: ["POD", "REASON", "RESTARTS", "SINCE"], rows }];
+}
+
+const button = (label: string, value: string): Button => ({ action: "run-command", label: label.slice(0, 70), value });
+
+/** “Why?” diagnoses the one thing that is wrong, or else all that was asked about. */
+function nextSteps({ cluster, scope, bad, failed, pods }: Problems): Piece {
+  const objects = [...bad, ...failed].map(({ object }) => object);
+  const [first] = objects;
+  const isOne = first !== undefined && objects.length === 1 && pods.every((pod) => belongsTo(pod, first));
+  const only = scope.kind === "workload" ? scope.object : isOne ? first : null;
+  const place = `${cluster}:${scope.kind === "namespace" ? `${scope.namespace}/` : ""}`;
+  const why: Button = { ...button("Why?", `diagnose ${only === null ? place : fullName(only)}`), style: "primary" };
+  if (only === null) {
+    const more = objects.slice(0, maxInMenu).map((one) => button(`Diagnose ${one.name}`, `diagnose ${fullName(one)}`));
+    return { kind: "buttons", buttons: [why], more };
+  }
+  const isFailing = bad.some(({ health }) => health === "stuck" || health === "degraded" || pods.length > 0);
+  if (!isFailing) return { kind: "buttons", buttons: [why] };
+  const name = only.kind.kind === "Rollout" ? fullName(only) : `${cluster}:${only.namespace}/${only.name}`;
+  return {
+    kind: "buttons",
+    buttons: [why, button(`Log of ${only.name}`, `logs ${name}`)],
+    more: [
+      button(`History of ${only.name}`, `history ${name}`),
+      button(`Plan a rollback of ${only.name}`, `rollback ${name} --dry-run`),
+    ],
+  };
+}

@@ -1,0 +1,57 @@
+// Finds the verdict and the rows with a problem in a table of the API server, for any kind.
+import { code, type Piece } from "../../../core/messages/message.ts";
+import type { TableLayout } from "../../../core/messages/phone-table.ts";
+import { counted } from "../../../core/text/plural.ts";
+
+/** As Kubernetes and the common operators name them, the most telling first. */
+const verdicts = ["HEALTH STATUS", "STATUS", "PHASE", "STATE", "READY", "SYNC STATUS", "COMPLETIONS"];
+const fine = /^(?:running|ready|active|bound|available|healthy|synced|true|approved,issued|)$/i;
+const ended = /^(?:completed?|succeeded)$/i;
+
+export function layoutOf(columns: readonly string[]): TableLayout {
+  const verdict = verdicts.filter((one) => columns.includes(one));
+  const indexes = verdict.map((one) => columns.indexOf(one));
+  return {
+    name: "NAME",
+    verdict: verdict.slice(0, 1),
+    ...(isOfPods(columns) ? { shortName: "POD" } : {}),
+    isProblem(row) {
+      const cells = indexes.map((index) => row[index] ?? "");
+      return !cells.some((cell) => ended.test(cell)) && !cells.every(isFine);
+    },
+  };
+}
+
+const isOfPods = (columns: readonly string[]): boolean =>
+  ["NAME", "STATUS", "READY", "RESTARTS"].every((one) => columns.includes(one));
+
+const maxPodLines = 4;
+
+/** A phone cuts off READY and RESTARTS, so this says what they hold. Nothing for other kinds. */
+export function podLines(columns: readonly string[], rows: readonly (readonly string[])[]): readonly Piece[] {
+  if (!isOfPods(columns)) return [];
+  const { isProblem } = layoutOf(columns);
+  const pods = rows.map((row) => {
+    const cell = (column: string): string => row[columns.indexOf(column)] ?? "";
+    // The server writes `8 (2m ago)`.
+    return { cell, restarts: Number.parseInt(cell("RESTARTS"), 10) || 0, isBad: isProblem?.(row) === true };
+  });
+  const notable = pods
+    .filter(({ isBad, restarts }) => isBad || restarts > 0)
+    .sort((a, b) => Number(b.isBad) - Number(a.isBad) || b.restarts - a.restarts);
+  const lines = notable.slice(0, maxPodLines).map(({ cell, restarts, isBad }): Piece => {
+    const says = ` ${cell("STATUS")}, ${cell("READY")} ready, ${counted(restarts, "restart")}`;
+    return { kind: "text", icon: isBad ? "warn" : "info", text: [code(cell("NAME")), says] };
+  });
+  const [more, fine] = [notable.length - lines.length, pods.length - notable.length];
+  const rest = [
+    ...(more === 0 ? [] : [`${more} more not ready or restarted.`]),
+    ...(fine === 0 ? [] : [`${counted(fine, "pod")} ready or completed, without restarts.`]),
+  ];
+  return rest.length === 0 ? lines : [...lines, { kind: "text", text: [rest.join(" ")] }];
+}
+
+function isFine(cell: string): boolean {
+  const [, ready, wanted] = /^(\d+)\/(\d+)$/.exec(cell) ?? [];
+  return ready === undefined ? fine.test(cell) : Number(ready) >= Number(wanted);
+}

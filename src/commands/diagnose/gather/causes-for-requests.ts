@@ -1,0 +1,34 @@
+// Describes the causes of a diagnosis for the requests that follow from it, so that their cards can name the finding.
+
+import type { DiagnosedCause } from "../../../core/records/diagnosed-cause.ts";
+import type { Diagnosis } from "../diagnose.ts";
+import { logPreface } from "../log-reason.ts";
+import { keyOf } from "../named.ts";
+import type { Ranked } from "../rank.ts";
+import { commandOf } from "./command.ts";
+
+/** The causes that quote alerts or metrics. */
+export const ofSignals: readonly string[] = ["requests-fail", "alert-fires", "cpu-throttled", "cpu-limit-tight"];
+
+const maxCauses = 20;
+
+export function causesForRequests({ causes, risks }: Diagnosis, cluster: string): readonly DiagnosedCause[] {
+  return [...causes, ...risks].slice(0, maxCauses).map((cause) => ({
+    says: cause.says,
+    withoutLog: withoutLog(cause),
+    usesSignals: ofSignals.includes(cause.cause),
+    isRisk: cause.isRisk,
+    about: [cause.object, ...(keyOf(cause.on) === keyOf(cause.object) ? [] : [cause.on])].map((named) => ({
+      ...named,
+      cluster,
+    })),
+    offers: cause.next.flatMap((next) =>
+      next.kind === "run" ? [{ verb: next.verb, command: commandOf(next, cluster), on: { ...next.on, cluster } }] : [],
+    ),
+  }));
+}
+
+function withoutLog({ says, evidence }: Ranked): string | null {
+  const logged = evidence.find((one) => one.says.startsWith(logPreface))?.says.slice(logPreface.length);
+  return logged === undefined || !says.includes(`: ${logged}`) ? null : says.replace(`: ${logged}`, "");
+}

@@ -1,0 +1,43 @@
+// Describes the causes of a diagnosis for watches, which post one message for each.
+
+import type { DiagnosedProblem } from "../../../core/messages/message.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
+import type { Diagnosis, RootCause } from "../diagnose.ts";
+import type { Named } from "../named.ts";
+import { hintBelow } from "../rank.ts";
+import { ofSignals } from "./causes-for-requests.ts";
+import { nextStepParts } from "./render.ts";
+
+const maxEvidence = 3;
+
+/** Alerts and metrics are left out: no change in the cluster would tell a watch that they are over. */
+export function problemsForWatches({ causes }: Diagnosis, cluster: string): readonly DiagnosedProblem[] {
+  const placed = ({ kind, namespace, name }: Named) => ({ cluster, kind, namespace, name });
+  return causes
+    .filter((cause) => cause.workloads.length > 0 && (!ofSignals.includes(cause.cause) || cause.explains.length > 0))
+    .map((cause) => ({
+      root: cause.origin ?? keyOf(cause.subject),
+      object: placed(cause.subject),
+      says: cause.says,
+      since: cause.since,
+      waitMs: waitOf(cause),
+      workloads: cause.workloads.map(placed),
+      entrances: cause.entrances.map(placed),
+      evidence: cause.evidence
+        .filter((one) => one.isSaid !== true)
+        .slice(0, maxEvidence)
+        .map((one) => one.says),
+      steps: nextStepParts(cause, cluster),
+      ...releaseIn(cause),
+    }));
+}
+
+const keyOf = ({ namespace, kind, name }: Named): string => `${namespace}/${kind}/${name}`;
+
+function releaseIn({ evidence }: RootCause): Pick<DiagnosedProblem, "release"> {
+  const release = evidence.find((one) => one.release !== undefined)?.release;
+  return release === undefined ? {} : { release: { ...release, workload: keyOf(release.workload) } };
+}
+
+const waitOf = ({ mayBeRoutine, weight }: RootCause): number =>
+  mayBeRoutine === true ? 10 * minuteMs : weight < hintBelow ? 5 * minuteMs : 0;

@@ -1,0 +1,57 @@
+// `help`: shows the most common commands, one command with examples, a topic, or what a search finds.
+
+import { type Message, message } from "../../core/messages/message.ts";
+import type { VerbEntry } from "../../core/ports/requests.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { optionalRest } from "../../core/verbs/params.ts";
+import { isReplaced } from "../../core/verbs/verb-aliases.ts";
+import { detail, everything, list, overview, topic } from "./pages.ts";
+import { topicOf } from "./topics.ts";
+
+export const help = defineRead({
+  name: "help",
+  usableBy: ["runbooks", "schedules"],
+  shows: [],
+  summary: "Show commands, or search them",
+  examples: ["help", "help rollback", "help set image", "help memory"],
+  params: { verb: optionalRest({ usage: "WORD", summary: "a command, a topic, or words to search for" }) },
+  needs: ["catalogue", "policy", "identity"],
+  observe: async ({ catalogue, policy, identity }, args, commandContext): Promise<Message | Refusal> => {
+    const verbs = catalogue.verbs.filter(({ name, kind }) => {
+      const isOfUse = !isReplaced(name) && (identity.provider !== null || !ofSignIn.includes(name));
+      return isOfUse && policy.mayEver(name, kind, commandContext.person);
+    });
+    if (args.verb === undefined) return overview(verbs);
+    const asked = args.verb.toLowerCase().replace(/^(?:(?:me|with|on|about|for|to) )+/, "");
+    const page = pageOf(verbs, asked);
+    if (page !== null) return page;
+    if (catalogue.verbs.some((verb) => isCalled(verb, asked) && !isReplaced(verb.name)))
+      return refuse("no-such-verb", `There is no command “${args.verb}” that you may use here.`, toList);
+    // Loaded only now, so that the start does not wait for the library.
+    const found = (await import("./search.ts")).searchVerbs(verbs, asked);
+    if (found.length === 0) return refuse("no-such-verb", `No command matches “${args.verb}”.`, toList);
+    return message(`help ${asked}`, list(`Commands for “${args.verb.slice(0, 60)}”`, found));
+  },
+  answer: (page) => page,
+});
+
+const toList = "List of commands: `/ops help`";
+const ofSignIn: readonly string[] = ["login", "logout", "unlink"];
+
+const isCalled = ({ name, word, system, asks = [] }: VerbEntry, asked: string): boolean =>
+  [name, word, `${system} ${name}`, ...asks.flatMap((it) => [it, `${it} ${name}`])].includes(asked);
+
+/** A word may be a verb, a topic and the first word of other verbs at once. Its page then has all of that. */
+function pageOf(verbs: readonly VerbEntry[], asked: string): Message | null {
+  if (asked === "all") return message("All commands", everything(verbs));
+  const one = verbs.find((verb) => isCalled(verb, asked));
+  const own = one === undefined ? [] : detail(one);
+  const titles = verbs.flatMap(({ group }) => [topicOf(group), group]);
+  const title = titles.find((some) => some.toLowerCase() === asked && some !== "Help");
+  const inTopic = verbs.filter(({ group }) => group === title || topicOf(group) === title);
+  if (title !== undefined) return message(title, [...topic(title, inTopic), ...own]);
+  const family = verbs.filter(({ word }) => word.startsWith(`${asked} `));
+  const parts = [...own, ...(family.length === 0 ? [] : list(`Commands that begin with ${asked}`, family))];
+  return parts.length === 0 ? null : message(`help ${one?.word ?? asked}`, parts);
+}

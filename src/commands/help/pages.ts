@@ -1,0 +1,90 @@
+// Renders the pages of help.
+
+import { code, type Message, message, type Part, type Piece } from "../../core/messages/message.ts";
+import type { VerbEntry } from "../../core/ports/requests.ts";
+import { firstVerbs, mainGroupOf, topicOf } from "./topics.ts";
+
+export function overview(verbs: readonly VerbEntry[]): Message {
+  const parts = Object.entries(firstVerbs).flatMap(([title, names]): readonly Part[] => {
+    const some = names.flatMap((name) => verbs.filter((verb) => verb.name === name));
+    return some.length === 0 ? [] : [{ kind: "heading", text: title }, ...some.map(example)];
+  });
+  const topics = new Set(verbs.flatMap(({ name, group }) => (name === "help" ? [] : [topicOf(group)])));
+  return message("What you can do here", [
+    {
+      kind: "text",
+      text: ["Say it in your own words, such as ", code("/ops why is checkout slow"), ", or type a command."],
+    },
+    ...parts,
+    {
+      kind: "small",
+      text: [
+        "Where it makes sense, a verb also takes a job, a Spark application, a release or an app. So does ",
+        code("stop"),
+        ".",
+      ],
+    },
+    { kind: "heading", text: "All commands" },
+    {
+      kind: "buttons",
+      buttons: [...topics].map((topic) => ({ action: "run-command", label: topic, value: `help ${topic}` })),
+    },
+    { kind: "small", text: ["To search, or to see one command with examples: ", code("/ops help WORD")] },
+  ]);
+}
+
+/** Shows a command by its first example, which needs no explanation. */
+const example = ({ examples: [first], word, summary }: VerbEntry): Piece => ({
+  kind: "text",
+  text: [code(`/ops ${first ?? word}`), ` ${summary}`],
+});
+
+/** Shows a command with its arguments. The flags are in `help COMMAND`. */
+const line = ({ usage, summary }: VerbEntry): Piece => ({
+  kind: "text",
+  text: [code(`/ops ${usage.replaceAll(/ \[--[^\]]*\]/g, "")}`), ` ${summary}`],
+});
+
+export const list = (title: string, verbs: readonly VerbEntry[]): readonly Part[] => [
+  { kind: "heading", text: title },
+  ...verbs.map(line),
+];
+
+const byGroup = (verbs: readonly VerbEntry[]): readonly (readonly [string, readonly VerbEntry[]])[] => [
+  ...Map.groupBy(verbs, ({ group }) => group),
+];
+
+/** One group is open, and the others are folded. */
+export function topic(title: string, verbs: readonly VerbEntry[]): readonly Part[] {
+  const open =
+    verbs.find(({ group }) => group === title)?.group ??
+    mainGroupOf(
+      title,
+      verbs.map(({ group }) => group),
+    );
+  const isOpen = ({ group }: VerbEntry): boolean => group === open;
+  const folded = byGroup(verbs.filter((verb) => !isOpen(verb))).map(
+    ([group, some]): Part => ({ kind: "details", title: group, parts: some.map(line) }),
+  );
+  return [...list(title, verbs.filter(isOpen)), ...folded];
+}
+
+export const everything = (verbs: readonly VerbEntry[]): readonly Part[] => [
+  { kind: "heading", text: "All commands" },
+  {
+    kind: "fields",
+    fields: byGroup(verbs).map(([label, some]) => ({ label, value: [some.map(({ word }) => word).join(", ")] })),
+  },
+];
+
+export function detail({ word, summary, usage, examples, flags }: VerbEntry): readonly Part[] {
+  const rows = flags.map((flag) => [`--${flag.name}${flag.usage === "" ? "" : ` ${flag.usage}`}`, flag.summary]);
+  return [
+    { kind: "heading", text: word },
+    { kind: "text", text: [`${summary}.`] },
+    { kind: "text", text: [code(`/ops ${usage}`)] },
+    { kind: "text", text: ["For example:"] },
+    ...examples.map((one): Part => ({ kind: "text", text: [code(`/ops ${one}`)] })),
+    ...(rows.length === 0 ? [] : [{ kind: "table", columns: ["FLAG", "WHAT IT DOES"], rows } as const]),
+  ];
+}

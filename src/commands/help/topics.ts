@@ -1,0 +1,27 @@
+// Lists what help teaches first, and sorts the groups of verbs by task.
+
+/** The verbs that everybody needs. */
+export const firstVerbs: Readonly<Record<string, readonly string[]>> = {
+  "See what is wrong": ["diagnose", "status", "logs", "alerts", "history"],
+  "Fix it": ["rollback", "restart", "scale", "run", "pause", "resume"],
+  "Work with others": ["incident", "approvals", "grant", "oncall", "login"],
+};
+
+/** Task → the titles of its groups. A group that is not here is a topic of its own. */
+const tasks: Readonly<Record<string, readonly string[]>> = {
+  Kubernetes: ["Kubernetes", "Certificates and secrets"],
+  Delivery: ["Helm", "GitOps", "Argo Rollouts", "Traffic", "GitHub Actions", "Upgrades"],
+  Incidents: ["Incidents", "Drills"],
+  Monitoring: ["Alertmanager", "Watches", "Prometheus", "Grafana", "Routine checks"],
+  Data: ["Spark", "Query clusters", "Query engine", "Data quality", "Backups", "DataOS", "Operators"],
+  Runbooks: ["Runbooks and schedules", "Endpoint"],
+  Approvals: ["Requests and policy", "Emergencies", "Audit log"],
+  Access: ["Temporary access", "Access reviews", "People"],
+};
+
+export const topicOf = (group: string): string =>
+  Object.entries(tasks).find(([, groups]) => groups.includes(group))?.[0] ?? group;
+
+/** The first of a task's groups that the person has verbs of. */
+export const mainGroupOf = (topic: string, groups: readonly string[]): string | undefined =>
+  tasks[topic]?.find((group) => groups.includes(group));

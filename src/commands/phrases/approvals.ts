@@ -1,0 +1,230 @@
+// How people ask about requests, access, freezes, on-call and the audit log.
+
+import type { PhraseTable } from "../../core/verbs/phrases.ts";
+
+const block = "stop|block|pause|hold|halt|lock|prevent|disable|suspend|freeze";
+const deploys = "deploys|deployments|releases|changes|deploying|shipping";
+
+export const approvalPhrases: PhraseTable = {
+  approvals: [
+    {
+      synonyms: "approvals lgtm inbox",
+      context: "request requests pending open NAME WORKLOAD rollback restart PERSON queue",
+      samples: [
+        "approve|deny|reject|decline|sign_off !who|REQUEST",
+        "waiting|pending|outstanding|open approval|requests|me|sign_off|review",
+        "needs_my|need_my approval|review|vote",
+        "what|anything need|needs approve|approval|sign_off|review|me|thumbs_up|vote|signature",
+        "pending|queue|requests !NAME|POD|rate|query",
+      ],
+    },
+    {
+      args: "--mine",
+      context: "status pending open waiting rollback restart approved yet",
+      samples: [
+        "my requests",
+        "my_request",
+        "request_status !REQUEST",
+        "my pending|open|waiting requests",
+        "my|mine approved|denied|go_through",
+        "i ask|asked|requested|filed pending|waiting|open",
+        "who approve my",
+      ],
+    },
+  ],
+  request: {
+    context: "request status approve deny reject lgtm details approved",
+    samples: [
+      "REQUEST",
+      "approve|deny|reject|lgtm this|it",
+      "show|see the_diff|the_plan",
+      "REQUEST status|details|approve|deny|reject|lgtm|happened",
+    ],
+  },
+  why: {
+    context: "request waiting needs pending approval",
+    samples: [
+      "who approve|sign_off|needed REQUEST",
+      "who can|must|has_to|needs_to|left_to approve|sign_off",
+      "why REQUEST",
+      "what|who blocking|holding|waiting REQUEST",
+    ],
+  },
+  policy: {
+    synonyms: "policy policies",
+    samples: [
+      "approval rules",
+      "what|which requires approval|approvals",
+      "which changes|commands need approval",
+      "who can|must approve what|changes|production",
+    ],
+    context: "active",
+  },
+  cancel: {
+    context: "request WORKLOAD ROLLOUT",
+    samples: [
+      "cancel|withdraw|retract|drop|scrap|abort|take_back|forget|kill|delete REQUEST|request !access|run|schedule|canary",
+      "cancel|withdraw my|this|it",
+      "cancel|withdraw|stop|abort rollback|restart",
+    ],
+  },
+  remind: {
+    context: "approvers approver request PERSON",
+    synonyms: "remind nudge chase poke",
+    samples: ["ping|call|page|notify approvers|approver", "page|ping PERSON"],
+  },
+  "policy apply": { samples: ["apply|reload|activate policy"], context: "changed" },
+  "can-i": { samples: ["can-i"] },
+  whoami: {
+    samples: [
+      "whoami|who_am_i",
+      "my|i groups|permissions|rights|roles|identity",
+      "am_i signed|logged",
+      "what am_i allowed|permitted",
+    ],
+  },
+  reviews: {
+    samples: [
+      "breakglass|break_glass|broke_glass|broke_the_glass uses|used|reviews|who|list|show|any|unreviewed",
+      "who|anyone skip|bypass approval",
+    ],
+  },
+  grants: {
+    context: "temporary active expire NAMESPACE CLUSTER long left",
+    samples: [
+      "grants",
+      "who has|have|got|is_granted access|read-logs",
+      "do_i have read-logs",
+      "what|which|do|when|how_long|show|list my|i access",
+      "my_access",
+      "active|temporary|current access|grants",
+    ],
+  },
+  temporary: { samples: ["everything|all|what temporary"] },
+  grant: {
+    on: "namespace cluster workload",
+    context: "temporary temp read read-only readonly admin write logs debug kubectl permission access",
+    samples: [
+      "give|grant|request|need|want|get|have|gimme access|permission|permissions|rights !my",
+      "need|want to_read|to_see|to_view log DURATION",
+      "grant !REQUEST",
+      "give|let PERSON|me into|in|read",
+      "give|get|have|need|want|hook_me_up read-logs",
+      "read-logs DURATION",
+      "access me|please|DURATION|CLUSTER|NAMESPACE",
+      "elevate|sudo",
+    ],
+  },
+  extend: {
+    context: "access grant time",
+    samples: [
+      "extend|prolong",
+      "more_time|longer access|grant|REQUEST",
+      "need|want|give|add my_access|my_grant DURATION",
+      "need|give|add|have REQUEST DURATION",
+    ],
+  },
+  revoke: {
+    context: "access grant temporary PERSON",
+    samples: ["revoke", "REMOVE|cut_off|take_away|give_back|give_up|hand_back access|grant", "take access away"],
+    statements: ["i done|finished access|grant|REQUEST"],
+  },
+  shorten: { synonyms: "shorten", samples: ["cut|reduce REQUEST DURATION"], context: "request grant access" },
+  kubeconfig: { synonyms: "kubeconfig", context: "send download" },
+  review: { samples: ["review breakglass|break_glass REQUEST"] },
+  freezes: {
+    context: "change deploy active place effect code lift end",
+    samples: [
+      "freezes|frozen|freeze",
+      "can|may|ok|safe|allowed deploy|ship|release",
+      `${deploys} blocked|allowed|locked`,
+    ],
+  },
+  halt: [
+    {
+      context: "everything all emergency actions changes",
+      samples: [
+        "halt !NAME",
+        "emergency_stop|kill_switch|panic|big_red_button",
+        "stop|pause|disable|block|halt bot|everything",
+      ],
+    },
+    { args: "agents", context: "ai", samples: ["stop|pause|disable|block|halt agents"] },
+  ],
+  unhalt: [
+    { synonyms: "unhalt", samples: ["REMOVE halt|emergency_stop", "resume|enable|unpause|unblock bot"] },
+    { args: "agents", samples: ["resume|enable|allow|unblock agents"] },
+  ],
+  freeze: {
+    context: "all change changes code deploy deploys deployments releases start",
+    samples: [
+      "freeze !lift|end|remove|WORKLOAD",
+      `${block} ${deploys} !WORKLOAD|ROLLOUT`,
+      "lock|lock_down|lockdown|hands_off CLUSTER|NAMESPACE",
+    ],
+    statements: [
+      "no_deploys|no_more_deploys|no_changes|no_more_changes|no_releases|no_deployments|nobody_deploy|not_let_anyone_deploy|not_allow_deploys",
+    ],
+  },
+  unfreeze: {
+    synonyms: "unfreeze thaw",
+    context: "change code deploy CLUSTER NAMESPACE deploys",
+    samples: [
+      "REMOVE|get_rid_of freeze",
+      `allow|resume|enable|unblock|reopen ${deploys}`,
+      "unlock CLUSTER|NAMESPACE|deploys",
+      "open CLUSTER deploys",
+    ],
+  },
+  breakglass: {
+    synonyms: "breakglass",
+    context: "request emergency",
+    samples: ["break glass !uses|used|reviews", "skip|bypass|override approval", "force REQUEST", "emergency_override"],
+  },
+  oncall: {
+    context: "NAME WORKLOAD NAMESPACE page contact SINCE weekend",
+    samples: [
+      "on_call|on_duty|pagerduty|rota|rotation !NODE",
+      "who pager|page|wake|paged|contact|secondary|primary|ping|phone|shift|duty",
+      "pager",
+      "page !PERSON",
+    ],
+  },
+  delegations: { synonyms: "delegations delegates", samples: ["who approve|approving|covering for"] },
+  login: {
+    synonyms: "signin authenticate reauthenticate",
+    samples: ["sign|log me in", "sign_in|log_in", "refresh my groups", "link account"],
+  },
+  logout: { synonyms: "signout logoff", samples: ["sign|log me out", "sign_out|log_out"] },
+  unlink: { samples: ["sign|log PERSON out"] },
+  delegate: {
+    context: "approvals approval behalf place",
+    samples: ["delegate", "let|have PERSON approve", "hand|give approvals PERSON", "let approve_for_me"],
+  },
+  undelegate: { synonyms: "undelegate", samples: ["REMOVE|revoke delegation"] },
+  audit: [
+    {
+      on: "workload rollout namespace cronjob node",
+      synonyms: "audit",
+      context: "log trail deploy rollback restart request PERSON",
+      samples: [
+        "audit log|trail",
+        "who approved|denied|requested|authorized|signed_off !must|can|need",
+        "everything|what was_done|been_done|done_to",
+        "what did|has PERSON do|done",
+        "activity|actions|who_did_what",
+        "all|list|which|past rollbacks|restarts|deletes|deletions",
+      ],
+    },
+    {
+      args: "verify",
+      context: "log audit confirm chain",
+      samples: ["audit verify|tampered|intact|integrity", "audit log|trail verify|tampered|intact|integrity"],
+    },
+  ],
+  "access review": { samples: ["access review|reviews"] },
+  "access review start": { samples: ["START access review"], context: "quarterly" },
+  "access review keep": { samples: ["keep ID"] },
+  "access review revoke": { samples: ["revoke|remove ID review"] },
+  "access review stop": { samples: ["STOP access review"] },
+};

@@ -1,0 +1,154 @@
+// How people ask to change workloads and nodes.
+
+import type { PhraseTable } from "../../core/verbs/phrases.ts";
+
+const deploy = "deploy|deployment|release|version|revision|build|image|change|rollout|update";
+
+export const changePhrases: PhraseTable = {
+  rollback: {
+    on: "workload rollout release app",
+    synonyms: "rollback revert downgrade rewind",
+    context: "deploy deployment release version revision build change update rollout known was before",
+    samples: [
+      "roll back",
+      "role_back",
+      "go|put|take|bring|get|move|send back_to_NUMBER !POD",
+      "go_back a_version|one_version|a_release|a_revision",
+      "back_to how_it_was|what_it_was|PREVIOUS",
+      "undo NAME|it",
+      "back_out NAME",
+      `undo|back_out|unship|yank|pull|reverse ${deploy}`,
+      `go|put|take|switch|move|bring|get|set|send back PREVIOUS|NUMBER ${deploy}`,
+      "go|put|take|switch|send back PREVIOUS",
+      `put|switch|move|set to|on PREVIOUS ${deploy}`,
+      "back_to revision|version|release NUMBER",
+      `restore|return|redeploy PREVIOUS|NUMBER ${deploy}`,
+    ],
+  },
+  restart: {
+    on: "workload rollout spark",
+    synonyms: "restart reboot bounce recycle reload redeploy cycle respawn",
+    context: "rolling rollout",
+    samples: [
+      "kick WORKLOAD !off",
+      "give kick|bounce",
+      "turn|switch off on",
+      "power_cycle",
+      "roll|refresh|recreate|replace|fresh|new pods !NODE|more",
+      "roll_them",
+    ],
+  },
+  scale: [
+    {
+      on: "workload rollout",
+      synonyms: "scale rescale upscale downscale downsize upsize",
+      context: "count number size total set bump spin running",
+      samples: [
+        "set|make|give|bump|increase|raise|decrease|reduce|lower|drop|take|bring|run|put|cut|change|go|spin|get|need|want|dial|crank|ramp NUMBER POD",
+        "more|fewer|less|extra|another|additional|second POD|capacity",
+        "add|increase|reduce|decrease|double|halve|bump|raise|lower POD|capacity",
+        "double|halve WORKLOAD",
+        "bump|increase|reduce|decrease|shrink|grow|resize|take|bring|drop|set|crank|dial|ramp|raise|lower|cut WORKLOAD to_NUMBER !workers|back",
+        "replicas_NUMBER WORKLOAD",
+        "replicas WORKLOAD to_NUMBER",
+        "NUMBER_POD WORKLOAD please",
+        "WORKLOAD to_NUMBER POD",
+        "scale up|down|out|in",
+      ],
+    },
+  ],
+  "set image": {
+    context: "version tag container roll out new",
+    samples: [
+      "set|change|update|swap|bump|use|new image|tag",
+      "deploy|ship|release|rollout|roll_out|push|upgrade|update|bump|set|run WORKLOAD|ROLLOUT IMAGE|VERSION !back",
+      "deploy|ship WORKLOAD|ROLLOUT",
+      "release|deploy|ship|roll_out new build|version|image",
+    ],
+  },
+  run: {
+    on: "cronjob",
+    context: "cron job cronjob night manual SINCE",
+    samples: [
+      "START|rerun|retry|redo|restart|regenerate|resubmit CRONJOB",
+      "give CRONJOB another_go|another_try",
+      "START|rerun cronjob|cron_job|cron",
+    ],
+  },
+  pause: {
+    on: "workload rollout cronjob",
+    context: "rollout deploy release schedule",
+    samples: [
+      "pause !sync|bot|alert",
+      "hold|freeze|halt WORKLOAD|ROLLOUT rollout|deploy|canary",
+      "put on_hold",
+      "suspend|disable|turn_off|stop CRONJOB",
+      "stop|halt WORKLOAD rollout",
+    ],
+  },
+  resume: {
+    on: "workload rollout cronjob",
+    synonyms: "resume unpause",
+    context: "rollout deploy release schedule paused",
+    samples: ["continue|carry_on|proceed WORKLOAD", "unsuspend|enable|reenable CRONJOB", "turn CRONJOB on"],
+  },
+  cordon: {
+    synonyms: "cordon",
+    context: "node new schedule scheduling pods",
+    samples: [
+      "unschedulable|off_limits",
+      "stop|disable|prevent|block scheduling|schedule|pods NODE",
+      "keep POD off NODE",
+      "fence|isolate NODE",
+      "take NODE out rotation|service",
+    ],
+    statements: ["no_new_pods|no_more_pods|no_pods|not_schedule NODE"],
+  },
+  uncordon: {
+    synonyms: "uncordon undrain",
+    context: "node service rotation pool pods online",
+    samples: [
+      "put|bring|return|add NODE back",
+      "schedulable",
+      "allow|let|enable|resume scheduling|schedule|pods|accept NODE",
+      "enable|reopen NODE",
+    ],
+    statements: ["NODE can_take pods|workloads"],
+  },
+  drain: {
+    synonyms: "drain evacuate",
+    context: "node pods workloads",
+    samples: [
+      "empty|clear|vacate|evict NODE",
+      "take NODE out maintenance",
+      "move|get|take|evict|migrate POD|everything|workloads|all off|from|away NODE",
+    ],
+  },
+  delete: {
+    text: "target",
+    samples: ["delete|remove|rm|destroy|get_rid_of|clean_up NAME|KIND", "kill|nuke|terminate pod|job"],
+  },
+  apply: { samples: ["apply", "deploy|upload|install|create manifest|yaml|FILE"], context: "manifest yaml file FILE" },
+  call: { samples: ["call|hit|send endpoint|webhook|http"] },
+  renew: {
+    text: "target",
+    context: "tls ssl certificate",
+    samples: ["renew|reissue", "rotate|refresh|replace|fresh|new|regenerate certificate"],
+  },
+  refresh: {
+    text: "target",
+    context: "secret external store vault",
+    samples: ["refresh|resync|sync|reload secret|externalsecret", "pull|fetch|reread secret vault|store"],
+  },
+  rotate: { text: "target", context: "secret password credentials key", samples: ["rotate !certificate"] },
+  certificates: {
+    synonyms: "certificates certificate ssl tls",
+    context: "expire expiry expiring expiration run valid renew due",
+    samples: ["what|anything|which expire|expiry"],
+  },
+  secrets: {
+    synonyms: "secrets passwords credentials",
+    context: "age rotated stale",
+    samples: ["how_old|age|stale|rotated secret"],
+  },
+};

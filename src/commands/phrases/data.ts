@@ -1,0 +1,127 @@
+// How people ask about Spark, query clusters, datasets, backups, runbooks and the platforms behind operators.
+
+import type { PhraseTable } from "../../core/verbs/phrases.ts";
+
+const engines = "trino|presto|query_cluster|query_engine";
+const ofDataos = "dataos workflow resource";
+
+export const dataPhrases: PhraseTable = {
+  "spark list": {
+    context: "jobs job running schedules status",
+    samples: ["spark !SPARK", "spark jobs|apps|applications !SPARK"],
+  },
+  "spark status": { context: "status state cost", samples: ["spark SPARK", "SPARK status|state|WELL|running"] },
+  "spark logs": { context: "spark output", samples: ["driver|executor log", "SPARK log|output"] },
+  "spark executors": { context: "spark", samples: ["executors !log|memory"] },
+  "spark size": {
+    context: "spark executor right",
+    samples: ["SPARK memory|cost|size|sizing|expensive|oversized|tune|resources"],
+  },
+  "spark rerun": {
+    context: "spark memory executor executors driver overhead SINCE night",
+    samples: [
+      "START|rerun|retry|redo|resubmit|restart|submit SPARK",
+      "rerun|retry|resubmit spark",
+      "give SPARK another_go|another_try",
+    ],
+  },
+  "spark suspend": { samples: ["suspend|pause|hold|disable|park SPARK", "put SPARK on_hold", "turn_off SPARK"] },
+  "spark resume": { samples: ["resume|unpause|unsuspend|enable|continue|wake SPARK", "turn|switch SPARK on"] },
+  "spark kill": { samples: ["kill|terminate|axe|nuke SPARK"], context: "running" },
+  "query clusters": {
+    context: "load loaded overloaded busy queue size workers status",
+    samples: [`${engines}`, "how_many workers"],
+  },
+  resize: {
+    context: "trino presto query cluster",
+    samples: [
+      "give|set|add|scale|resize|bump|increase|reduce|shrink|grow|need|more workers",
+      "scale|resize|grow|shrink trino|presto",
+      "resize",
+    ],
+  },
+  queries: {
+    synonyms: "queries query",
+    context: "running queued long longer trino presto active sql hogging blocking",
+    samples: ["queries trino|presto|running|slow|queued"],
+  },
+  "kill query": { context: "trino presto running long giant huge big", samples: ["STOP|nuke query"] },
+  quality: {
+    synonyms: "quality datasets dq quarantined",
+    context: "data checks score validation gate pass",
+    samples: [
+      "quarantine status|list",
+      "DATASET trust|valid|score|validation|checks|gate|fresh|dataset",
+      "data DATASET WELL|BROKEN",
+    ],
+  },
+  validate: {
+    synonyms: "validate revalidate",
+    context: "quality data checks",
+    samples: ["recheck DATASET", "run|rerun quality|validation|checks DATASET"],
+  },
+  quarantine: {
+    synonyms: "quarantine",
+    context: "downstream jobs consumers",
+    samples: ["block|hold|isolate DATASET", "keep|stop downstream", "close gate"],
+  },
+  unquarantine: { synonyms: "unquarantine", samples: ["REMOVE|out quarantine", "unblock DATASET", "open gate"] },
+  backups: {
+    synonyms: "backups backup backed_up snapshots rpo",
+    context: "night run status database WORKLOAD age",
+    samples: ["when|last|latest backup|backed_up|snapshot"],
+  },
+  backup: {
+    context: "fresh database run",
+    samples: [
+      "back_up !scale|bring",
+      "take|make|create|run|START|do backup|snapshot",
+      "backup|snapshot CRONJOB",
+      "back CRONJOB up",
+    ],
+  },
+  runbooks: {
+    on: "runbook",
+    synonyms: "runbooks playbooks procedures",
+    samples: ["RUNBOOK"],
+    context: "steps available exist",
+  },
+  "run runbook": { on: "runbook", samples: ["START|rerun RUNBOOK", "START runbook|playbook"] },
+  runs: {
+    context: "status",
+    samples: ["runbook|RUNBOOK runs|run_history", "run_history !NAME", "recent|last runs !NAME|ci|workflow|github"],
+  },
+  confirm: { samples: ["confirm|continue|proceed REQUEST"], context: "run runbook step" },
+  "stop run": { samples: ["STOP run|runbook REQUEST", "STOP runbook"] },
+  schedules: { samples: ["schedules !dataos|spark", "what|anything scheduled !CRONJOB"], context: "commands" },
+  schedule: { samples: ["schedule|repeat|automate command|runbook"] },
+  reschedule: { synonyms: "reschedule", samples: ["move|change|renew schedule"], context: "TIME" },
+  unschedule: { synonyms: "unschedule", samples: ["REMOVE schedule !NAME"] },
+  "dataos get": [
+    { samples: ["dataos !workflow"], context: "resources" },
+    { args: "--type workflow --all", samples: ["dataos workflow"] },
+  ],
+  "dataos details": { samples: ["dataos details|yaml|describe"], context: ofDataos },
+  "dataos runtime": { samples: ["dataos runtime|status"], context: ofDataos },
+  "dataos log": { samples: ["dataos log"], context: ofDataos },
+  "dataos schedules": { samples: ["dataos schedules"], context: ofDataos },
+  "dataos apply": { samples: ["apply dataos"], context: ofDataos },
+  "dataos delete": { samples: ["delete|remove dataos"], context: ofDataos },
+  "dataos run": { samples: ["START|rerun dataos"], context: ofDataos },
+  "dataos pause": { samples: ["pause dataos"], context: ofDataos },
+  "dataos resume": { samples: ["resume dataos"], context: ofDataos },
+  "dataos stop": { samples: ["STOP dataos"], context: ofDataos },
+  "dataos scale": { samples: ["scale|resize dataos"], context: ofDataos },
+  "dataos schedule": { samples: ["reschedule dataos"], context: ofDataos },
+  "dataos scaling": { samples: ["add|change dataos scaling"], context: ofDataos },
+  "operator get": { synonyms: "operators" },
+  "operator apply": { samples: ["register|add operator"] },
+  "operator delete": { samples: ["remove|unregister operator"] },
+  "resource get": { samples: ["operator|workspace resources"] },
+  "resource apply": { samples: ["apply resource manifest"] },
+  "resource create": { samples: ["create|new resource"] },
+  "resource edit": { samples: ["edit resource"] },
+  "resource rerun": { samples: ["rerun resource"] },
+  "resource stop": { samples: ["STOP resource"] },
+  "resource delete": { samples: ["remove resource"] },
+};

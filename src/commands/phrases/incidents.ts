@@ -1,0 +1,128 @@
+// How people declare, run and look back on incidents.
+
+import type { PhraseTable } from "../../core/verbs/phrases.ts";
+
+const incident = "incident|INCIDENT";
+
+export const incidentPhrases: PhraseTable = {
+  incident: [
+    { args: "--private", samples: ["declare|open|start|create|raise|new private|confidential|security incident"] },
+    {
+      synonyms: "declare",
+      samples: [
+        "declare|open|start|create|raise|file|call|new|report|log|spin_up incident|outage|war_room|SEVERITY !INCIDENT|to_SEVERITY|this|lead",
+      ],
+      statements: [
+        "SEVERITY BROKEN NAME !new",
+        "i_am_declaring incident|SEVERITY",
+        "we_have|we_got|this_is|there_is outage|incident|SEVERITY !INCIDENT",
+      ],
+    },
+  ],
+  incidents: {
+    on: "workload",
+    synonyms: "incidents mttr mtta",
+    samples: ["outages !NAME"],
+    context: "open active ongoing past going long resolve",
+  },
+  "incident show": {
+    context: "status state summary update catch speed lead leading",
+    samples: [
+      "INCIDENT",
+      "catch up",
+      "the_incident|this_incident",
+      "who_is leading|in_charge|the_lead",
+      "up_to_speed",
+      "incident status|state|summary",
+      `who lead|leading|commander|charge|running ${incident}`,
+    ],
+  },
+  "incident join": {
+    samples: [`join|invite ${incident}`, `add|let|get|loop|pull|put me ${incident}`],
+    context: "channel",
+  },
+  "incident role": [
+    {
+      args: "lead",
+      context: "incident role over",
+      samples: ["make|assign|hand|set|give|take lead|commander|ic", "take_command"],
+      statements: [
+        "i lead|leading|commander|ic|take_command",
+        "i take_over commander|lead",
+        "i take|taking incident|INCIDENT",
+      ],
+    },
+    {
+      args: "communications",
+      context: "incident role handle",
+      statements: ["i|make|assign|hand|give|put comms|communications"],
+    },
+    { args: "scribe", context: "incident role", statements: ["i|make|assign|hand|give|put scribe"] },
+  ],
+  "incident severity": {
+    context: "incident severity priority",
+    samples: [
+      "raise|lower|escalate|bump|upgrade|downgrade|make|set|change|drop|mark SEVERITY",
+      "set|change|raise|lower severity|priority",
+      `escalate ${incident}`,
+    ],
+  },
+  "incident service": { on: "workload rollout", statements: [`${incident} about|service WORKLOAD`] },
+  "incident private": { samples: [`make|move|turn ${incident}|this private|confidential`], context: "channel" },
+  "incident update": {
+    samples: [
+      "tell|update|notify|inform stakeholders|customers|management|support|everyone|everybody",
+      "send|post|write|draft update",
+      "status_update",
+    ],
+  },
+  note: {
+    samples: [
+      "add|put|write|write_down|record|log timeline",
+      "add|make|take note",
+      "jot|for_the_record|for_the_timeline",
+    ],
+  },
+  "incident mark": { samples: ["pin|mark message timeline"] },
+  "incident timeline": { synonyms: "timeline", context: "incident", samples: [`what happened ${incident}`] },
+  "incident report": {
+    synonyms: "postmortem post_mortem retro retrospective writeup write-up pir",
+    context: "incident draft write generate",
+    samples: [`${incident} report|write_up|rca`],
+  },
+  "incident report versions": { samples: ["report|postmortem versions"] },
+  "incident report save": { samples: ["save|upload|submit report|postmortem"], context: "edited incident" },
+  "incident report draft": { samples: ["redraft|regenerate report|postmortem"], context: "incident" },
+  "incident checklist": { samples: ["change|switch|choose checklist"] },
+  "incident tick": { samples: ["tick|check_off NUMBER"], context: "item checklist step" },
+  followup: { samples: ["action_item|follow_up", "add|create|new followup|action_item|follow_up|task"] },
+  "followup done": {
+    context: "followup action item",
+    samples: ["tick|mark|close|complete|finish FOLLOWUP", "tick|mark|set FOLLOWUP done"],
+    statements: ["FOLLOWUP done|finished|complete"],
+  },
+  "followup assign": { context: "followup action item", samples: ["assign|reassign|give|hand FOLLOWUP"] },
+  "followup postpone": { context: "followup action item", samples: ["postpone|delay|defer|push|snooze FOLLOWUP"] },
+  "followup ticket": { context: "create file", samples: ["ticket FOLLOWUP"] },
+  followups: [
+    { context: "due", samples: ["followups|action_items|follow_ups|todos", "left|remains INCIDENT"] },
+    {
+      args: "open",
+      samples: ["followups|action_items|follow_ups|todos|postmortem_actions open|outstanding|overdue|left"],
+    },
+  ],
+  "incident mitigate": { samples: ["mitigate|mitigated"], statements: ["mitigated !NAME"], context: "incident mark" },
+  "incident resolve": {
+    samples: ["resolve !NAME", `resolve|close|end|finish|wrap_up ${incident}`, "mark resolved"],
+    statements: [`${incident} over|resolved|fixed`, "all_clear"],
+  },
+  "incident reopen": {
+    synonyms: "reopen",
+    context: "incident",
+    samples: [`reopen ${incident}`, "open INCIDENT again"],
+  },
+  "incident merge": { context: "incident duplicate", samples: ["merge|combine INCIDENT"] },
+  "drill start": { samples: ["START|do drill|gameday|game_day"], context: "fire" },
+  "drill stop": { samples: ["STOP drill"] },
+  drills: { synonyms: "drills gamedays" },
+};

@@ -1,0 +1,250 @@
+// How people ask about workloads and clusters.
+
+import type { PhraseTable } from "../../core/verbs/phrases.ts";
+
+const anyName = "workload rollout job cronjob spark release app dataset node";
+const anyPlace = `${anyName} namespace cluster`;
+const deploys = "deploy|deployment|release|rollout|version|revision";
+
+export const readPhrases: PhraseTable = {
+  status: {
+    on: anyPlace,
+    context: "health state status overview summary running live rollout deploy rollback restart progress",
+    samples: [
+      "NAME|CLUSTER",
+      "WELL",
+      "WELL NAME|CLUSTER|SEVERAL",
+      "health|state|status|overview|summary|sitrep|rundown|situation|uptime|healthcheck !NAME",
+      "health|state|status|overview|summary|sitrep|rundown|situation|uptime|healthcheck|inspect NAME",
+      "how doing|going|looking|things|holding",
+      "how_is|how_are",
+      "getting_better|getting_worse|any_better|improving",
+      "all_right|how_far|how_many_restarts",
+      "is|are NAME|CLUSTER up|running|live|back|online|serving",
+      "check|check_on NAME|CLUSTER",
+      "how_many POD",
+      "POD NAME !NAMESPACE",
+      "POD count|number",
+      "restart count|counts",
+      "how_many restart",
+      "what running|deployed|live !query|version|image|trino",
+      `did|has|is ${deploys}|rollback|restart|roll WELL|go_through|through|out|land`,
+      `${deploys}|rollback|restart status|progress`,
+      "clusters|contexts|environments",
+    ],
+  },
+  diagnose: {
+    on: anyPlace,
+    synonyms: "diagnose diagnosis diagnostics debug troubleshoot investigate triage rca analyze analyse wtf culprit",
+    context:
+      "error errors erroring 500 502 503 5xx NUMBER timeout timing pending restarting throwing returning start starting deploy rollout rollback release customers users night run",
+    samples: [
+      "BROKEN",
+      "BROKEN NAME|POD",
+      "keeps|always|constantly BROKEN",
+      "why NAME|CLUSTER",
+      "why BROKEN|error|restart|pending|timeout|500|5xx",
+      "why not start|WELL|run|schedule",
+      "not WELL|start|load|respond",
+      "what going_on|happening|up_with|matter|the_deal|ails",
+      "how_come",
+      "what happened NAME",
+      "root_cause|what_caused|what_causing|is_causing|cause_of|figure_out|look_into|find_out|dig_into|bottom_of|is_off|what_is_killing|what_killed|not_going_through",
+      "keeps|constantly restart",
+      "restarting|erroring|500s|5xx|502s|503s|timing_out|pending NAME",
+      "throwing|returning|giving error|NUMBER|500s|5xx",
+      "should roll|rollback|restart|revert|scale NAME",
+      "fix|repair NAME",
+      "500s|5xx|502s|503s|504s",
+      "needs_attention|need_attention|worry",
+    ],
+  },
+  get: [
+    {
+      context: "exist running there many",
+      samples: ["KIND !deploy", "SHOW|what|which KIND"],
+    },
+    { args: "pods", synonyms: "ps", samples: ["SHOW|what|which|all pods !WORKLOAD"] },
+    { args: "cronjobs", samples: ["cron_jobs|crons|scheduled_jobs !spark", "SHOW|what|which|when cron"] },
+    { args: "pvc", samples: ["volumes|volume_claims|disks|storage"] },
+    { args: "hpa", samples: ["autoscalers|autoscaling"] },
+    { args: "nodes", samples: ["machines|hosts", "cordoned|unschedulable which|any|what"] },
+    { args: "configmaps", samples: ["config_maps"] },
+  ],
+  describe: [
+    {
+      synonyms: "describe details detail spec config configuration settings",
+      samples: [
+        "info|information|about NAME",
+        "memory|cpu|resource limits|requests",
+        "env|environment vars|variables",
+        "restart_policy",
+        "what|which probes|labels|annotations|ports",
+        "when next run CRONJOB",
+      ],
+      context: "full set node",
+    },
+    { args: "--yaml", synonyms: "yaml manifest json", context: "full raw" },
+  ],
+  logs: [
+    {
+      on: anyName,
+      text: "grep",
+      synonyms: "logs log tail stern output stdout stderr",
+      context: "lines line night run follow stream container mention contain filter",
+      samples: [
+        "NUMBER lines",
+        "what logging|printing|saying|spitting|outputting",
+        "tail|follow|stream log",
+        "log lines|output",
+      ],
+    },
+    {
+      args: "--previous",
+      on: anyName,
+      context: "container restart last",
+      samples: [
+        "log|output previous|crashed|crash|pre-crash|dead|died",
+        "log|output|print|say before crash|restart|died|die",
+      ],
+    },
+    {
+      args: "--grep error",
+      on: anyName,
+      context: "lines only filter grep",
+      samples: ["error|errors log WORKLOAD|ROLLOUT|CRONJOB", "error lines WORKLOAD|ROLLOUT"],
+    },
+  ],
+  search: [
+    {
+      text: "text",
+      context: "log logs lines mention contain containing",
+      samples: [
+        "grep",
+        "search|find|look_for|looking_for|scan log",
+        "occurrences|mentions",
+        "search_for|look_for|find|search QUOTED",
+        "search_for|look_for",
+        "find|search in WORKLOAD",
+        "any|mention log",
+      ],
+    },
+    {
+      args: "--level error",
+      context: "log logs lines messages",
+      samples: [
+        "errors|exceptions|stacktrace|stack_trace NAME !rate|graph|plot|chart|why|throwing|percent",
+        "errors|exceptions log|lines NAMESPACE",
+      ],
+    },
+  ],
+  traces: {
+    on: "workload rollout",
+    synonyms: "traces trace tracing spans jaeger zipkin tempo",
+    context: "slowest requests",
+    samples: ["slow|slowest|failed requests|calls|endpoints"],
+  },
+  events: [
+    { synonyms: "events", samples: ["kubernetes|k8s saying|say"] },
+    { args: "--warnings", samples: ["warning events", "warnings !alert"] },
+  ],
+  changes: {
+    context: "rollback restart deploy release last down up version back",
+    samples: [
+      "changes !freeze|allow|block|stop",
+      "what|anything|something CHANGED !can|should|how|version",
+      "who|anyone|someone|somebody|anybody CHANGED !can|allowed|approve",
+      "did|has anyone|someone|somebody|anybody|we CHANGED",
+      "did|was|were|has|have CHANGED",
+      "when CHANGED last|was|did",
+      "recent|recently|latest|last|any|today deploys|deployed|deployments|changes|releases",
+      "what happened",
+      "what went_out|shipped|landed|rolled_out",
+      "what|anything new|different",
+    ],
+  },
+  top: [
+    {
+      args: "pods",
+      context: "usage use using eat eating hog hogging most consumption resource top",
+      samples: [
+        "cpu|memory|resource usage|use|hog|eat|consumption|hungry !WORKLOAD|node",
+        "cpu|memory !WORKLOAD|node",
+        "top pods|consumers",
+        "top !WORKLOAD",
+        "cpu|memory pods !WORKLOAD",
+      ],
+    },
+    {
+      args: "nodes",
+      context: "usage use most NODE top cpu memory",
+      samples: [
+        "node|NODE cpu|memory|load|usage|utilization|utilisation|capacity|busy|full|top|pressure|room|headroom|hot",
+      ],
+    },
+  ],
+  history: {
+    on: anyName,
+    synonyms: "history revisions",
+    context: "rollout deploy rollback release go roll runs",
+    samples: [
+      `previous|past|earlier|old|older ${deploys}|runs`,
+      "what|which versions|revisions back|rollback|available",
+      `${deploys}|rollback history`,
+      "deploy_log|release_log|changelog",
+      "rollback|roll_back options",
+      "rollback|back|revert VERSION",
+    ],
+  },
+  versions: {
+    on: "workload rollout",
+    context: "running live deployed run compare across",
+    samples: [
+      "what|which|current|same version|image|tag|build !helm|chart",
+      "version live|running|deployed",
+      "version|versions|image|tag",
+      "compare versions",
+    ],
+  },
+  diff: { samples: ["diff !helm|RELEASE|APP", "preview|compare manifest|yaml"] },
+  "who-can": [
+    { args: "delete", samples: ["who can|allowed|able|may|permission delete|remove KIND"], context: "allowed" },
+    {
+      args: "get",
+      samples: ["who can|allowed|able|may|access|permission read|see|view|get|access|list KIND", "who access KIND"],
+    },
+    { args: "update", samples: ["who can|allowed|may|permission edit|change|modify|update|write KIND"] },
+    { args: "create", samples: ["who can|allowed|may|permission create KIND"] },
+    {
+      args: "create pods/exec",
+      samples: ["who|people|users can|allowed|may|permission exec|shell|ssh"],
+      context: "pods",
+    },
+  ],
+  owner: {
+    synonyms: "owner ownership",
+    context: "argo argocd flux helm gitops",
+    samples: [
+      "who|what|team owns|manages|controls|responsible|maintains",
+      "managed_by|owned_by",
+      "who service NAME",
+      "where|which defined|source|repo|repository",
+    ],
+  },
+  checks: [
+    { synonyms: "checks checkup", samples: ["routine|daily|morning check"], context: "run daily" },
+    { args: "drift", samples: ["config|configuration drift"] },
+    { args: "weekly", samples: ["weekly check"], context: "run" },
+    { args: "monthly", samples: ["monthly check"], context: "run" },
+  ],
+  help: {
+    samples: [
+      "hi|hello|hey|howdy|hiya|yo|good_morning !NAME",
+      "help !NAME",
+      "syntax|cheatsheet|commands|manual|docs|documentation|usage|menu|options|instructions !cpu|memory|NAME",
+      "what can you|i do",
+      "how use|work this|you|bot",
+      "who_are_you|getting_started|get_started",
+    ],
+  },
+};

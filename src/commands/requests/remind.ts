@@ -1,0 +1,55 @@
+// `remind`: calls the approvers of one's own waiting request again, once.
+
+import { formatCalled } from "../../changes/render/review.ts";
+import { code } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
+import type { Requests } from "../../core/ports/requests.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import { findRequest, readRequestId } from "../../core/verbs/find-request.ts";
+import { optionalWordOf } from "../../core/verbs/params.ts";
+
+const requestParam = { usage: "REQUEST", summary: "the request's id; your waiting request if left out" };
+
+export const remind = defineOwn({
+  name: "remind",
+  stops: false,
+  summary: "Remind the approvers of your waiting request, once",
+  examples: ["remind", "remind r-4k7m2qx"],
+  params: { request: optionalWordOf(requestParam, readRequestId) },
+  needs: ["requests"],
+  run: async ({ requests }, args, context) => {
+    const request = await (args.request === undefined
+      ? waitingOf(requests, context)
+      : findRequest(requests, args.request));
+    if (isRefusal(request)) return request;
+    const people = await requests.remind(request, context.person);
+    if (isRefusal(people)) return people;
+    return notice("ok", [`Reminded ${formatCalled(people)} of `, code(request.id), `: ${request.plan.title}`]);
+  },
+});
+
+const maxChoices = 10;
+
+/** The one that was requested in this channel or has its card here; else the only one. */
+async function waitingOf(requests: Requests, { person, channelId }: CommandContext): Promise<Request | Refusal> {
+  const mine = await requests.list({
+    states: ["planned", "pending"],
+    requesterUserId: person.account.userId,
+    limit: 50,
+  });
+  const here = mine.filter(({ askedIn, card }) => askedIn.channelId === channelId || card.channelId === channelId);
+  const [only, ...others] = here.length > 0 ? here : mine;
+  if (only === undefined)
+    return refuse("no-such-request", "No request of yours waits for approval.", "Open requests: `/ops approvals`");
+  if (others.length === 0) return only;
+  // Ids only: a refusal is recorded, and one of them may be private.
+  return refuse(
+    "ambiguous-target",
+    `${others.length + 1} of your requests wait for approval.`,
+    `Name one, such as \`/ops remind ${only.id}\`. To see them: \`/ops approvals --mine\``,
+    [only, ...others].slice(0, maxChoices).map(({ id }) => ({ label: id, command: `remind ${id}` })),
+  );
+}

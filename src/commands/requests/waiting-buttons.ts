@@ -1,0 +1,20 @@
+// Chooses the buttons beside a waiting request in an answer.
+
+import { remindButtons, reviewButton } from "../../changes/render/review.ts";
+import type { Button } from "../../core/messages/message.ts";
+import type { Request } from "../../core/records/request.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+
+/** `forMe`: the asker's approval would count. A shared answer is read by others who may vote. */
+export function waitingButtons(
+  request: Request,
+  forMe: boolean,
+  { person, isShared }: CommandContext,
+): readonly Button[] {
+  // What a runbook or schedule posts is not on record as an answer, so its button would be taken for a forged one.
+  if (request.state !== "pending" || request.isUnreadable === true || person.runsAs !== undefined) return [];
+  return [
+    ...(forMe || isShared === true ? [reviewButton(request)] : []),
+    ...(request.requester.userId === person.account.userId ? remindButtons(request) : []),
+  ];
+}

@@ -1,0 +1,125 @@
+// `unwatch`: ends watches of this channel, or the person's own watch until healthy.
+
+import { labelSelectorOf } from "../../core/kube/label-selector.ts";
+import { readTopics, type Watch, type WatchTopic } from "../../core/records/watch.ts";
+import { type Choice, type Refusal, refuse } from "../../core/refusal.ts";
+import { counted } from "../../core/text/plural.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { flagOf, listFlagOf, optionalWord, withKeyword } from "../../core/verbs/params.ts";
+import { clusterNamesIn } from "../../core/verbs/several-clusters.ts";
+import { argumentsOf, formatScope, formatTopics } from "../../features/watches/model/format.ts";
+import { selectorText } from "../../kubernetes/selector.ts";
+
+const maxChoices = 20;
+
+export const unwatch = defineOwn({
+  name: "unwatch",
+  stops: false,
+  summary: "End a watch of this channel, or one of your own",
+  examples: ["unwatch shop", "unwatch all", "unwatch --selector team=payments"],
+  params: {
+    // Not a target: what a watch covers may have been deleted.
+    which: optionalWord({ usage: "WATCHED", summary: "a namespace, a workload, a cluster, a watch's id, or all" }),
+    until: withKeyword(
+      "until",
+      flagOf({ usage: "healthy", summary: "only your own watch" }, (text) => text),
+    ),
+    topics: {
+      ...listFlagOf({ usage: "TOPICS", summary: "only a watch that has no other topics" }, readTopics),
+      takesLeftOver: true,
+    },
+    selector: listFlagOf({ usage: "SELECTOR", summary: "the labels that it was begun with" }, labelSelectorOf),
+    cluster: { ...listFlagOf({ usage: "CLUSTERS", summary: "only there" }, (text) => text), isTypedOnly: true },
+    namespace: { ...flagOf({ usage: "NAMESPACE", summary: "only there" }, (text) => text), isTypedOnly: true },
+  },
+  needs: ["watches"],
+  async run({ watches }, { which, until, topics, selector, cluster, namespace }, { channelId }) {
+    const { ofChannel, own } = await watches.list(channelId);
+    const all = until === undefined ? [...ofChannel, ...own] : own;
+    const clusters = all.map(({ scope }) => scope.cluster);
+    const narrowed = all.filter(
+      ({ scope }) =>
+        (cluster === undefined || clusterNamesIn(cluster, clusters).includes(scope.cluster)) &&
+        (namespace === undefined || scope.namespace === namespace) &&
+        (selector === undefined || selectorText(scope.selector) === selectorText(selector)),
+    );
+    const word = which?.toLowerCase().replace(/[:/]$/, "");
+    const named = narrowed.filter((one) => word === undefined || namesOf(one).includes(word));
+    const isAll = named.length === 0 && (word === "all" || word === "everything");
+    // The channel's answer could not say that one's own watches have ended too.
+    const shared = narrowed.filter(({ source, isUntilHealthy }) => source === "command" && !isUntilHealthy);
+    const meant = isAll ? (shared.length > 0 ? shared : narrowed) : named;
+    const typed = meant.filter(({ source }) => source === "command");
+    const [other] = meant;
+    if (other === undefined) return noSuchWatch(which, all);
+    if (typed.length === 0) return notByCommand(other);
+    const wider = typed.map((one) => checkOnlyTopics(one, topics)).find((one) => one !== null);
+    if (wider !== undefined) return wider;
+    // `unwatch shop` ends it in every cluster. A bare `unwatch` is about one watch.
+    const kinds = new Set(
+      typed.map(({ scope, channelId: to }) => to + formatScope(word ? { ...scope, cluster: "" } : scope)),
+    );
+    if (isAll || kinds.size === 1) return watches.end(typed);
+    return refuse(
+      "ambiguous-target",
+      `Which of ${counted(typed.length, "watch", "watches")}?`,
+      "Choose one.",
+      choicesOf(typed),
+    );
+  },
+});
+
+/** Keeping some topics begins a watch anew, which needs the right to `watch`. */
+function checkOnlyTopics({ scope, topics }: Watch, unwanted: readonly WatchTopic[] | undefined): Refusal | null {
+  const kept = topics.filter((topic) => unwanted?.includes(topic) === false);
+  if (kept.length === 0) return null;
+  return refuse(
+    "bad-argument",
+    `unwatch would also end ${formatTopics(kept)} of ${formatScope(scope)}.`,
+    `To keep only these: \`/ops watch ${argumentsOf(scope)} --topics ${kept.join()}\``,
+  );
+}
+
+/** Every way to write it, in lower case. */
+function namesOf({ id, scope: { cluster, namespace, workload } }: Watch): readonly string[] {
+  const kinds = workload === undefined ? [] : ["", `${workload.kind}/`, ...(shortKinds[workload.kind] ?? [])];
+  const objects = kinds.map((kind) => `${kind}${workload?.name}`);
+  const inCluster = workload
+    ? objects.flatMap((one) => [one, `${namespace}/${one}`])
+    : namespace === null
+      ? []
+      : [namespace];
+  const names = inCluster.length === 0 ? [cluster] : inCluster.flatMap((one) => [one, `${cluster}:${one}`]);
+  return [id, ...names].map((name) => name.toLowerCase());
+}
+
+const shortKinds: Readonly<Record<string, readonly string[]>> = {
+  Deployment: ["deploy/"],
+  StatefulSet: ["sts/"],
+  DaemonSet: ["ds/"],
+  CronJob: ["cj/"],
+};
+
+const choicesOf = (watches: readonly Watch[]): readonly Choice[] =>
+  watches
+    .filter(({ source }) => source === "command")
+    .slice(0, maxChoices)
+    .map(({ id, scope, isUntilHealthy }) => ({
+      label: `${formatScope(scope)}${isUntilHealthy ? " until healthy" : ""}`,
+      command: `unwatch ${id}`,
+    }));
+
+function noSuchWatch(which: string | undefined, all: readonly Watch[]): Refusal {
+  if (all.length === 0)
+    return refuse("already-so", "This channel watches nothing.", "To begin: `/ops watch NAMESPACE`");
+  const what = which === undefined ? "such watch" : `watch of “${which}”`;
+  return refuse("no-such-watch", `This channel has no ${what}.`, "See `/ops watches`", choicesOf(all));
+}
+
+function notByCommand({ source, scope }: Watch): Refusal {
+  const [from, hint] =
+    source === "annotation"
+      ? ["an annotation", "Remove countersign.dev/watch from the object."]
+      : ["the configuration", "The bot's admin can remove it under watches.channels."];
+  return refuse("not-yours", `The watch of ${formatScope(scope)} comes from ${from}.`, hint);
+}

@@ -1,0 +1,125 @@
+// `watch`: makes a channel hear of a namespace, a workload or a label, or tells one person when something is healthy.
+
+import type { JsonObject } from "../../core/json/json.ts";
+import { resourceName } from "../../core/kube/kube.ts";
+import { labelSelectorOf } from "../../core/kube/label-selector.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import { readTopics, type WatchScope, watchableKinds } from "../../core/records/watch.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { dayMs, hourMs, minuteMs } from "../../core/time/duration.ts";
+import { defineOwn } from "../../core/verbs/action.ts";
+import { flagOf, listFlagOf, readDuration, scope, type Target, withKeyword } from "../../core/verbs/params.ts";
+import { clusterNamesIn } from "../../core/verbs/several-clusters.ts";
+import { clusterOf } from "../../kubernetes/live/live.ts";
+
+const usualWaitMs = 4 * hourMs;
+const maxForMs = 30 * dayMs;
+const resources: readonly string[] = watchableKinds.map(({ resource }) => resource);
+
+export const watch = defineOwn({
+  name: "watch",
+  stops: false,
+  summary: "Post problems, releases, failed jobs, alerts and outside changes to this channel",
+  examples: [
+    "watch shop",
+    "watch checkout until healthy",
+    "watch shop --topics problems,releases",
+    "watch --selector team=payments",
+    "watch shop --cluster all",
+  ],
+  params: {
+    target: scope({
+      kinds: resources.slice(0, 3),
+      otherwise: resources.slice(3),
+      isInSeveralClusters: true,
+      summary: "a namespace, a workload, a CronJob or a cluster",
+    }),
+    until: withKeyword("until", flagOf({ usage: "healthy", summary: "tell only you, once" }, readCondition)),
+    topics: {
+      ...listFlagOf(
+        { usage: "TOPICS", summary: "of problems, releases, jobs, alerts and outside-changes; all if left out" },
+        readTopics,
+      ),
+      takesLeftOver: true,
+    },
+    selector: listFlagOf({ usage: "SELECTOR", summary: "only what has these labels" }, labelSelectorOf),
+    cluster: {
+      ...listFlagOf({ usage: "CLUSTERS", summary: "one or several, or all" }, (text) => text),
+      isTypedOnly: true,
+    },
+    for: withKeyword("for", flagOf({ usage: "DURATION", summary: "when it ends by itself" }, readLength)),
+  },
+  needs: ["clusters", "watches"],
+  async run({ clusters, watches }, { target, until, topics, selector, cluster, for: forMs }, { channelId }) {
+    if (target.kind === "everything" && selector === undefined && cluster === undefined)
+      return refuse(
+        "missing-argument",
+        "watch needs a namespace, a workload or a label.",
+        "Example: `/ops watch shop`",
+      );
+    const scopes = await scopesOf(clusters, target, { cluster, selector });
+    if (isRefusal(scopes)) return scopes;
+    if (until === undefined) return watches.begin({ channelId, scopes, topics: topics ?? null, forMs: forMs ?? null });
+    if (topics === undefined && selector === undefined && scopes[0]?.workload?.kind !== "CronJob")
+      return watches.untilHealthy(scopes, forMs ?? usualWaitMs);
+    return refuse(
+      "bad-argument",
+      "“until healthy” takes a workload or a namespace, and no topics or labels.",
+      "Example: `/ops watch checkout until healthy`",
+    );
+  },
+});
+
+function readCondition(text: string): "healthy" | Refusal {
+  if (/^(?:healthy|ready|green|up|ok|fixed|recovered)$/i.test(text)) return "healthy";
+  return refuse("bad-argument", `A watch can't wait until “${text}”.`, "Write “until healthy”, or a length: “for 2h”.");
+}
+
+function readLength(text: string): number | Refusal {
+  const ms = readDuration(text);
+  if (isRefusal(ms) || (ms >= minuteMs && ms <= maxForMs)) return ms;
+  return refuse("bad-argument", `A watch that ends by itself lasts from 1m to 30d, not “${text}”.`, "For example 2h.");
+}
+
+interface Narrowing {
+  readonly cluster: string | undefined;
+  readonly selector: JsonObject | undefined;
+}
+
+/** Of `all` clusters, those that lack the target are left out. A cluster that was named must have it. */
+async function scopesOf(
+  clusters: Clusters,
+  target: Target,
+  { cluster: typed, selector }: Narrowing,
+): Promise<readonly WatchScope[] | Refusal> {
+  const object = target.kind === "object" ? target.object : null;
+  const found = object?.cluster ?? ("cluster" in target ? target.cluster : null);
+  const namespace = target.kind === "namespace" ? target.namespace : (object?.namespace ?? null);
+  const all = clusters.all().map(({ name }) => name);
+  const names = typed === undefined ? (found === null ? all : [found]) : clusterNamesIn(typed, all);
+  if (found !== null && !names.includes(found))
+    return refuse(
+      "bad-argument",
+      `The target is in ${found}, which --cluster does not name.`,
+      "Name the clusters once.",
+    );
+  const scopes: WatchScope[] = [];
+  for (const name of names) {
+    const cluster = clusterOf(clusters, name);
+    if (isRefusal(cluster)) return cluster;
+    if (name !== found && namespace !== null) {
+      const there =
+        object === null
+          ? await cluster.namespaces()
+          : await cluster.find({ namespace, name: object.name }, [resourceName(object)]);
+      if (isRefusal(there)) return there;
+      const wanted = object?.name ?? namespace;
+      const has = there.some((one) => (typeof one === "string" ? one : one.name) === wanted);
+      if (!has && typed?.toLowerCase() === "all") continue;
+      if (!has) return refuse("no-such-target", `The cluster ${name} has no “${wanted}”.`, "Leave that cluster out.");
+    }
+    const workload = object && { workload: { kind: object.kind.kind, name: object.name } };
+    scopes.push({ cluster: name, namespace, ...workload, ...(selector && { selector }) });
+  }
+  return scopes;
+}

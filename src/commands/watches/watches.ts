@@ -1,0 +1,60 @@
+// `watches`: lists what this channel watches, the person's own watches, and annotations that do nothing.
+
+import { bold, message, type Part, type Piece, person, type Text, time } from "../../core/messages/message.ts";
+import type { Watch } from "../../core/records/watch.ts";
+import { counted } from "../../core/text/plural.ts";
+import { defineRead } from "../../core/verbs/action.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import { formatScope, formatTopics } from "../../features/watches/model/format.ts";
+
+export const watches = defineRead({
+  name: "watches",
+  // They have no channel of their own to ask about.
+  usableBy: [],
+  shows: [],
+  summary: "List what this channel watches",
+  examples: ["watches"],
+  params: {},
+  needs: ["watches"],
+  observe: ({ watches: port }, _args, { channelId }) => port.list(channelId),
+  answer({ ofChannel, own, ignored }, _args, { isShared }) {
+    const says =
+      ofChannel.length === 0
+        ? "This channel watches nothing."
+        : `This channel has ${counted(ofChannel.length, "watch", "watches")}.`;
+    const how = ofChannel.length === 0 ? "To begin: `/ops watch NAMESPACE`" : "To end one: `/ops unwatch`";
+    const rows = [...sorted(ofChannel), ...(isShared ? [] : [...sorted(own), ...sorted(ignored)])].map(rowOf);
+    const parts: readonly Part[] = [
+      { kind: "text", icon: "info", text: [says] },
+      ...(rows.length === 0 ? [] : [{ kind: "list", rows, toSee: "This channel's stand first." } as const]),
+      { kind: "small", text: sentence(how) },
+    ];
+    return message(says, parts);
+  },
+});
+
+const sorted = (some: readonly Watch[]): readonly Watch[] =>
+  some.toSorted((a, b) => formatScope(a.scope).localeCompare(formatScope(b.scope), "en"));
+
+function rowOf({
+  scope,
+  topics,
+  source,
+  createdBy,
+  channelId,
+  suspended,
+  expiresAt,
+  isUntilHealthy,
+}: Watch): readonly Piece[] {
+  const name = bold(formatScope(scope));
+  const ends: Text = expiresAt === undefined ? [] : [", until ", time(expiresAt)];
+  if (isUntilHealthy) return [{ kind: "text", icon: "wait", text: [name, ": tells you when it is healthy", ...ends] }];
+  const from = source === "annotation" ? "its annotation" : "the configuration";
+  if (channelId === "")
+    return [
+      { kind: "text", icon: "warn", text: [name, `: a watch that ${from} asks for has not begun. ${suspended}`] },
+    ];
+  const text = [name, `: ${formatTopics(topics)}. By `, createdBy ? person(createdBy.userId) : from, ...ends, "."];
+  if (suspended === undefined) return [{ kind: "text", text }];
+  return [{ kind: "text", icon: "warn", text: [...text, " Suspended: ", ...sentence(suspended)] }];
+}

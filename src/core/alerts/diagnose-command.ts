@@ -1,0 +1,17 @@
+// Builds the command that looks for the cause of alerts.
+import type { FiredAlert } from "../records/alert.ts";
+
+export const diagnoseCommand = (first: FiredAlert, all: readonly FiredAlert[]): string =>
+  `diagnose ${targetOf(first, all)}`.trim();
+
+/** Labels are other people's text, so only a Kubernetes name may become part of a command. */
+const isName = (text: string): boolean => /^[a-z0-9][a-z0-9.-]{0,252}$/.test(text);
+
+/** The narrowest of workload, node, namespace and cluster that all the alerts are about. */
+function targetOf({ cluster, namespace, workload, object }: FiredAlert, all: readonly FiredAlert[]): string {
+  const on = cluster === null ? "" : `${cluster}:`;
+  if (object?.kind === "Node" && isName(object.name) && all.every((one) => one.object?.name === object.name))
+    return `${on}node/${object.name}`;
+  if (namespace === null || !isName(namespace) || all.some((one) => one.namespace !== namespace)) return on;
+  return `${on}${namespace}/${all.every((one) => one.workload === workload) ? (workload ?? "") : ""}`;
+}

@@ -1,0 +1,33 @@
+// Finds and rewrites the values of the buttons that open a vote form: `REQUEST:VERSION`, and `:TOKEN` in a private answer.
+import type { Button, Message, Part, Piece } from "./message.ts";
+import { allButtons, leavesOf, mapLeaves } from "./pieces.ts";
+
+const opensVote = ({ action }: Button): boolean => action === "open-approve" || action === "open-deny";
+
+export function voteValuesOf({ parts }: Message): readonly string[] {
+  const pieces = leavesOf(parts.flatMap((part) => (part.kind === "list" ? part.rows.flat() : [part])));
+  const buttons = pieces.flatMap((piece) => (piece.kind === "buttons" ? allButtons(piece) : []));
+  return [...new Set(buttons.filter(opensVote).map(({ value }) => value))];
+}
+
+export function mapVoteValues(message: Message, map: (value: string) => string): Message {
+  const mapAll = (buttons: readonly Button[]): readonly Button[] =>
+    buttons.map((button) => (opensVote(button) ? { ...button, value: map(button.value) } : button));
+  const mapPieces = (pieces: readonly Piece[]): readonly Piece[] =>
+    mapLeaves(pieces, (leaf) => [
+      leaf.kind === "buttons"
+        ? { ...leaf, buttons: mapAll(leaf.buttons), ...(leaf.more === undefined ? {} : { more: mapAll(leaf.more) }) }
+        : leaf,
+    ]);
+  const parts = message.parts.flatMap((part): readonly Part[] =>
+    part.kind === "list" ? [{ ...part, rows: part.rows.map(mapPieces) }] : mapPieces([part]),
+  );
+  return { ...message, parts };
+}
+
+/** For a message that stays in a conversation, where whoever holds the bot's token can read it. */
+export function withoutButtonTokens(message: Message): Message {
+  return voteValuesOf(message).length === 0
+    ? message
+    : mapVoteValues(message, (value) => value.split(":", 2).join(":"));
+}

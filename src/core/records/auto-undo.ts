@@ -1,0 +1,60 @@
+// Types for `--undo-if-worse`: the undo that is approved with a change, and how it stands once the change is made.
+
+import type { RequestId } from "../ids.ts";
+import type { Digest } from "../json/digest.ts";
+import type { Requirement } from "../policy/policy.ts";
+import type { StepQuestion } from "../policy/question.ts";
+import type { RiskFact } from "../policy/risk.ts";
+
+/** The parameter of the verbs that have an exact undo. */
+export const undoIfWorseParam = "undoIfWorse";
+
+/** What an undo says whose window ended without a sign of harm. */
+export const expiredUnused = "The undo expired unused.";
+
+/** The plan of the undo, made for the object as the change will leave it. It holds none of the object's other fields. */
+export interface PlannedUndo {
+  readonly verb: string;
+  readonly args: Readonly<Record<string, string>>;
+  readonly title: string;
+  /** It is planned again before it runs, and runs only with this digest. */
+  readonly digest: Digest;
+  readonly risks: readonly RiskFact[];
+  /** What the policy would be asked if it were typed. */
+  readonly questions: readonly StepQuestion[];
+  /** How long after the end of the rollout it may still start. */
+  readonly windowMs: number;
+  /** The workload as the change will leave it. It is outside the digest, and taken anew right before the change. */
+  readonly left: WorkloadState;
+}
+
+/** What people write in a workload. */
+export interface WorkloadState {
+  /** Of its labels, its annotations, and its spec without the replicas. */
+  readonly digest: Digest;
+  readonly replicas: number;
+  /** Of a Deployment; otherwise 0. */
+  readonly revision: number;
+}
+
+/** Stored with the claim of the change, so that none is written without it. */
+export type AutoUndo =
+  /** `isDelayed`: it is due, and could not be requested at once. */
+  | { readonly state: "armed"; readonly left: WorkloadState; readonly isDelayed?: true }
+  /** The request `by` is the undo. */
+  | { readonly state: "requested" | "held"; readonly by: RequestId; readonly says: string }
+  | { readonly state: "undone" | "not-undone"; readonly by?: RequestId; readonly says: string };
+
+/** Ties the request of an undo to the change that it was approved with. */
+export interface UndoneChange {
+  readonly request: RequestId;
+  /** The requirement that the votes for the change met. */
+  readonly met: Requirement | null;
+  /** Break-glass stood for these votes, so nobody may have given them. */
+  readonly isByBreakGlass?: true;
+  readonly left: WorkloadState;
+  /** What got worse, as a sentence. */
+  readonly why: string;
+  /** It does not start after this. */
+  readonly until: number;
+}

@@ -1,0 +1,23 @@
+// Types for a cause that a diagnosis names, as a request that follows from it needs it.
+
+export interface DiagnosedCause {
+  readonly says: string;
+  /** The same without the log line that it quotes, if it quotes one. */
+  readonly withoutLog: string | null;
+  readonly usesSignals: boolean;
+  /** It may make something fail later. */
+  readonly isRisk: boolean;
+  /** The objects that it is about. */
+  readonly about: readonly NamedObject[];
+  /** The commands that the diagnosis offers for it. */
+  readonly offers: readonly { readonly verb: string; readonly command: string; readonly on: NamedObject }[];
+}
+
+export interface NamedObject {
+  readonly cluster: string;
+  /** As manifests say it. */
+  readonly kind: string;
+  /** "" for kinds that are in no namespace. */
+  readonly namespace: string;
+  readonly name: string;
+}

@@ -1,0 +1,37 @@
+// Types for what the bot last measured of an incident's impact.
+
+import type { PodsSeen } from "../messages/message.ts";
+import type { Unit } from "../text/value-text.ts";
+
+/** The metric that showed the trouble. Its limits are set then, because later the trouble would count as usual. */
+export interface ImpactMetric {
+  /** The argument of `metrics`. */
+  readonly query: string;
+  readonly kind: "errors" | "latency" | "alert";
+  /** Of the kind `alert`: the alert's name. */
+  readonly alert?: string;
+  readonly unit: Unit;
+  /** Beyond this is trouble. */
+  readonly bad: number;
+  /** Short of this is normal. Between the two, nothing changes. */
+  readonly good: number;
+  /** Low values are the trouble. */
+  readonly isLow: boolean;
+  /** With fewer series than this, some data is missing. */
+  readonly series: number;
+  readonly worst: number;
+  /** null while data is missing. */
+  readonly value: number | null;
+}
+
+export interface MeasuredImpact {
+  /** null while the trouble lasts. */
+  readonly recoveredAt: number | null;
+  readonly relapses: number;
+  /** null: it is judged by its pods. */
+  readonly metric: ImpactMetric | null;
+  /** null while they can't be read. With a metric, they are kept only while none is ready. */
+  readonly pods: PodsSeen | null;
+  /** Since when all pods were ready whenever they could be read. */
+  readonly readySince?: number;
+}

@@ -1,0 +1,63 @@
+// Types for what the bot tells approvers about a request beside its plan. None of it is in the digest.
+
+import type { Access } from "../kube/access.ts";
+import type { Text } from "../messages/message.ts";
+import type { Target } from "../verbs/params.ts";
+import type { Severity } from "./incident.ts";
+
+export interface RequestContext {
+  /** As it was when the request was made. Never a private one. */
+  readonly incident?: IncidentBrief;
+  readonly finding?: StoredFinding;
+  /** What all readers of the card may read about the target. They hold for this version of the plan only. */
+  readonly lookups?: Lookups & { readonly version: number };
+}
+
+export interface IncidentBrief {
+  readonly id: string;
+  readonly severity: Severity;
+  readonly title: string;
+  readonly channelId: string | null;
+}
+
+/** What somebody must be allowed in order to be shown a fact. */
+export interface ReadRights {
+  /** The read that would show it. The policy must allow that on the target. */
+  readonly verb: "status" | "changes" | "diagnose";
+  readonly target: Target;
+  /** In the target's cluster. With the right to read logs, no rule may deny `logs` either. */
+  readonly access: readonly Access[];
+  /** The servers of alerts and metrics that it may come from, by their keys. Absent: none. */
+  readonly signalServers?: readonly string[];
+}
+
+export interface Guarded {
+  readonly says: string;
+  readonly needs: readonly ReadRights[];
+}
+
+/** What one of the bot's own diagnoses found. Only `onCard` may be shown without asking for the reader's rights. */
+export interface StoredFinding {
+  readonly at: number;
+  /** It is about the incident, and the diagnosis did not offer the requested command. */
+  readonly isBackground?: true;
+  /** The fullest first: a reader gets the first that they may read. */
+  readonly wordings: readonly Guarded[];
+  /** What users notice. */
+  readonly impact: Guarded | null;
+  /** null where some reader of the card may read none of it. */
+  readonly onCard: string | null;
+}
+
+export interface Lookups {
+  readonly at: number;
+  readonly lines: readonly LookupLine[];
+  /** Something was left out, since a reader may not read it. */
+  readonly isPartial: boolean;
+}
+
+export interface LookupLine {
+  readonly text: Text;
+  /** It is bad news, or it is not known. */
+  readonly isWarning: boolean;
+}

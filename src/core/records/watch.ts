@@ -1,0 +1,135 @@
+// Types for stored watches, and for the notices that they have posted.
+import type { Digest } from "../json/digest.ts";
+import type { Json, JsonObject } from "../json/json.ts";
+import type { Message } from "../messages/message.ts";
+import type { PersonRef } from "../person.ts";
+import { type Refusal, refuse } from "../refusal.ts";
+import type { NamedObject } from "./diagnosed-cause.ts";
+
+export const watchTopics = ["problems", "releases", "jobs", "alerts", "outside-changes"] as const;
+export type WatchTopic = (typeof watchTopics)[number];
+
+/** What a watch covers in one cluster. */
+export interface WatchScope {
+  readonly cluster: string;
+  /** null: all of them. */
+  readonly namespace: string | null;
+  /** `kind` is as manifests say it. */
+  readonly workload?: { readonly kind: string; readonly name: string };
+  /** A label selector as manifests have it: `matchLabels` and `matchExpressions`. */
+  readonly selector?: JsonObject;
+}
+
+/** A watch in one cluster. */
+export interface Watch {
+  readonly id: string;
+  readonly source: "command" | "configuration" | "annotation";
+  /** A person's id with `isUntilHealthy`. "" if it has no channel: `suspended` then says why. */
+  readonly channelId: string;
+  /** Of a command: whoever typed it last. It holds only while they may read what it shows. */
+  readonly createdBy?: PersonRef;
+  readonly createdAt: number;
+  readonly scope: WatchScope;
+  readonly topics: readonly WatchTopic[];
+  /** The name of the account that it reads as. */
+  readonly account?: string;
+  /** The digest of the policy under which it began or was last checked. */
+  readonly policy?: Digest;
+  readonly expiresAt?: number;
+  /** It tells its creator once, with their own rights, and has no account and no topics. */
+  readonly isUntilHealthy?: true;
+  /** Its creator may not read Argo Rollouts there, so it posts none of their releases and changes. */
+  readonly hidesRollouts?: true;
+  /** Why it posts nothing for now. */
+  readonly suspended?: string;
+}
+
+/** The rule that refusals and `doctor` tell an admin to add. */
+export const watchRule = "{ name: watch, when: { verbs: watch, groups: GROUP }, allow: true }";
+
+/** The kinds that a watch can name, and that can carry its annotation. */
+export const watchableKinds = [
+  { kind: "Deployment", resource: "deployments.apps" },
+  { kind: "StatefulSet", resource: "statefulsets.apps" },
+  { kind: "DaemonSet", resource: "daemonsets.apps" },
+  { kind: "Rollout", resource: "rollouts.argoproj.io" },
+  { kind: "CronJob", resource: "cronjobs.batch" },
+] as const;
+
+export const watchedResource = (kind: string): string | undefined =>
+  watchableKinds.find((one) => one.kind === kind)?.resource;
+
+/** Reads `deployment/checkout`. */
+export function workloadOf(text: string): NonNullable<WatchScope["workload"]> | null {
+  const [, word = "", name = ""] = /^([A-Za-z]+)\/([a-z0-9][-a-z0-9.]*)$/.exec(text) ?? [];
+  const found = watchableKinds.find(({ kind }) => kind.toLowerCase() === word.toLowerCase().replace(/s$/, ""));
+  return found === undefined ? null : { kind: found.kind, name };
+}
+
+/** Takes commas or spaces between them, singulars, and `all`. */
+export function readTopics(text: string): readonly WatchTopic[] | Refusal {
+  const words = text
+    .toLowerCase()
+    .replaceAll(/outside[ _]/g, "outside-")
+    .split(/[\s,;[\]"']+/)
+    .filter(Boolean);
+  const means = (word: string, topic: WatchTopic): boolean =>
+    word === "all" || [topic, ...topic.split("-")].some((name) => name === word || name === `${word}s`);
+  const wrong = words.length === 0 ? text : words.find((word) => !watchTopics.some((topic) => means(word, topic)));
+  if (wrong === undefined) return watchTopics.filter((topic) => words.some((word) => means(word, topic)));
+  return refuse("bad-argument", `There is no topic “${wrong}”.`, `The topics are ${watchTopics.join(", ")}.`);
+}
+
+/** One cause, release or event that a channel is told about in one message. */
+export interface Notice {
+  /** Derived from `task` and `key`. */
+  readonly id: string;
+  /** The channel, account, cluster and topic that it belongs to. */
+  readonly task: string;
+  readonly channelId: string;
+  readonly cluster: string;
+  readonly topic: WatchTopic;
+  /** The topic's own name for it. */
+  readonly key: string;
+  /** The watches that cover it. */
+  readonly watches: readonly string[];
+  /** `unwatched`: its watches ended while it was open. */
+  readonly state: "open" | "over" | "unwatched";
+  /** When it last began. */
+  readonly since: number;
+  /** When it first began. */
+  readonly firstSince: number;
+  readonly endedAt: number | null;
+  /** How often it began. */
+  readonly times: number;
+  readonly title: string;
+  readonly about: readonly NamedObject[];
+  /** The topic's text, redacted. null: it is over, and the topic has no text of its own for that. */
+  readonly message: Message | null;
+  readonly data: Json;
+  readonly place: NoticePlace;
+  /** The public incident that was declared about it after it was posted. */
+  readonly incident?: { readonly id: string; readonly channelId: string };
+  /** It came back, lasted, and was posted again. */
+  readonly isReposted?: true;
+  readonly muted: { readonly until: number; readonly by: PersonRef } | null;
+}
+
+/** Where a notice is shown. `key` is that of the message in the outbox. */
+export type NoticePlace =
+  | { readonly kind: "channel" | "digest"; readonly key: string; readonly at: number }
+  | {
+      readonly kind: "incident";
+      readonly key: string;
+      readonly incident: string;
+      /** "" while the incident has none. */
+      readonly channelId: string;
+      /** It belongs to the incident, but can't be shown there just now, so it is shown nowhere. */
+      readonly isHeld?: true;
+    };
+
+/** What a topic remembers besides its notices. `id` is that of the task. */
+export interface WatchState {
+  readonly id: string;
+  readonly state: Json;
+}

@@ -1,0 +1,23 @@
+// Describes a revision of a workload or a Helm release as an option of a form.
+
+import type { FieldOption } from "../ports/surface.ts";
+import { formatDurationInOneUnit } from "../time/duration.ts";
+
+interface Described {
+  readonly revision: number;
+  /** Its images, or its chart. */
+  readonly runs: readonly string[];
+  /** 0 if unknown. */
+  readonly createdAt: number;
+  readonly isCurrent: boolean;
+  /** Follows "It": "was rolled back". */
+  readonly problem?: string | null | undefined;
+}
+
+/** The marks come before the images, since a phone cuts the end off. */
+export function revisionOption({ revision, runs, createdAt, isCurrent, problem }: Described, now: number): FieldOption {
+  const marks = `${isCurrent ? " (current)" : ""}${problem ? " (bad)" : ""}`;
+  const age = createdAt === 0 ? "" : `${formatDurationInOneUnit(now - createdAt)} ago`;
+  const detail = [age, problem].filter(Boolean).join(", ");
+  return { value: String(revision), label: `${revision}${marks}: ${runs.join(", ")}`, ...(detail && { detail }) };
+}

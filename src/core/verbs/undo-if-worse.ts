@@ -1,0 +1,31 @@
+// The flag `--undo-if-worse`, and the refusals of a change that can't be approved together with its undo.
+
+import { fullName, type ObjectRef } from "../kube/kube.ts";
+import { type Refusal, refuse } from "../refusal.ts";
+import { onOff } from "./params.ts";
+
+export const undoIfWorseFlag = onOff("approve its undo too; the bot runs that by itself if things get worse");
+
+const withoutFlag = "Type it without --undo-if-worse.";
+
+export function noExactUndo(why: string): Refusal {
+  return refuse("no-exact-undo", `The bot can't undo this by itself. ${why}`, withoutFlag);
+}
+
+/** `why` says what is wrong with the state that the undo would restore. */
+export function knownBadUndo(object: ObjectRef, why: string): Refusal {
+  const message = `The undo would restore a state of ${object.name} that is known to be bad. ${why}`;
+  const command = `diagnose ${fullName(object)}`;
+  return refuse("no-exact-undo", message, withoutFlag, [{ label: `Diagnose ${object.name}`.slice(0, 70), command }]);
+}
+
+/** For a verb without the flag. */
+export function noUndoOfVerb({ name, intent }: { readonly name: string; readonly intent?: string }): Refusal {
+  if (intent === "rollback") {
+    const refusal = noExactUndo("The undo would restore a revision that was rolled back, which counts as bad.");
+    return { ...refusal, hint: `${withoutFlag} If things get worse, its card says so and offers Undo.` };
+  }
+  const back = name.startsWith("helm ") ? "helm rollback RELEASE" : "rollback NAME";
+  const hint = `${withoutFlag} If a workload gets worse, the card says so. Then go back with \`/ops ${back}\``;
+  return { ...noExactUndo(`“${name}” has no exact undo. Only “set image” and “scale” have one.`), hint };
+}

@@ -1,0 +1,85 @@
+// Finds the workloads that a plan can affect, and notes how their pods are before the first write.
+
+import { within } from "../../core/async/within.ts";
+import { at } from "../../core/json/json.ts";
+import type { Deployed } from "../../core/kube/gitops-app.ts";
+import { fullName, type KubeObject, type ObjectRef } from "../../core/kube/kube.ts";
+import type { Person } from "../../core/person.ts";
+import type { AfterChange, CheckedWorkload, PodFigures } from "../../core/records/after-change.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { objectChanges, type Plan } from "../../core/records/plan.ts";
+import { isApprovedWithRun, type Request } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { podFigures } from "../../kubernetes/pod-figures.ts";
+import { clusterConfig, type Deps } from "../deps.ts";
+import { specDigestOf, specMarksOf } from "./changed-since.ts";
+import { cachedPods, listPods } from "./pods.ts";
+
+const workloadKinds = ["deployment.apps", "statefulset.apps", "daemonset.apps", "rollout.argoproj.io"];
+const isWorkload = ({ kind }: ObjectRef): boolean => workloadKinds.includes(`${kind.kind.toLowerCase()}.${kind.group}`);
+
+/** Each one costs calls at every check. */
+const maxWorkloads = 20;
+/** The change does not wait longer for what only its check needs. */
+const timeoutMs = 1_000;
+/** Without the pods from before, no crash counts as harm, and an approved undo would never run. */
+const timeoutWithUndoMs = 10_000;
+
+/** `plan` is the one that was just made again. */
+export async function noteBefore(deps: Deps, request: Request, plan: Plan, as: Person): Promise<AfterChange | null> {
+  const { enabled, windowMs } = deps.config.afterChange;
+  // A step of a run has no card, and the fault of a drill is meant to do harm.
+  if (!enabled || isApprovedWithRun(request) || plan.drill !== undefined) return null;
+  const changes = plan.changes.flatMap((one) => (one.kind === "release" ? one.objects : objectChanges([one])));
+  const direct = changes.filter(affectsPods).map(({ object }) => object);
+  // The pods of a changed Deployment may be those of a Rollout, which only the goals name.
+  const awaited = direct.length === 0 ? [] : plan.goals.flatMap((goal) => ("object" in goal ? [goal.object] : []));
+  const runners = awaited.filter(({ kind }) => kind.kind === "Rollout").filter(isWorkload);
+  const deployed = plan.verb === "suspend" ? [] : await Promise.all(changes.map((one) => deployedBy(deps, one)));
+  const all = [...new Map([...direct, ...runners, ...deployed.flat()].map((one) => [fullName(one), one])).values()];
+  if (all.length === 0) return null;
+  const workloads = await Promise.all(all.slice(0, maxWorkloads).map((object) => noted(deps, plan, object, as)));
+  return { windowMs, workloads, ...(all.length > maxWorkloads ? { leftOut: all.length - maxWorkloads } : {}) };
+}
+
+/** Labels, annotations and a pause leave the pods as they are. */
+function affectsPods({ object, before, after, statusFields }: PreviewedChange): boolean {
+  if (!isWorkload(object) || after === null) return false;
+  if (before === null || statusFields !== undefined) return true;
+  const differs = (field: string): boolean => at(before, "spec", field) !== at(after, "spec", field);
+  if (differs("paused")) return at(after, "spec", "paused") !== true;
+  return differs("replicas") || specDigestOf(before) !== specDigestOf(after);
+}
+
+async function deployedBy(deps: Deps, { object, deploys = [] }: PreviewedChange): Promise<readonly ObjectRef[]> {
+  const cluster = deps.clusters.get(object.cluster);
+  const named = async ({ namespace, kind: word, name, isRemote }: Deployed): Promise<readonly ObjectRef[]> => {
+    if (cluster === null || isRemote || namespace === null) return [];
+    if (word === "")
+      return cluster.overview({ kind: "namespace", namespace })?.workloads.map((row) => row.object) ?? [];
+    const kind = workloadKinds.includes(word) ? await cluster.kindOf(word.replace(".", "s.")) : null;
+    return kind === null || isRefusal(kind) ? [] : [{ cluster: object.cluster, kind, namespace, name, uid: "" }];
+  };
+  return (await Promise.all(deploys.map(named))).flat();
+}
+
+async function noted(deps: Deps, plan: Plan, object: ObjectRef, person: Person): Promise<CheckedWorkload> {
+  const change = objectChanges(plan.changes).findLast((one) => fullName(one.object) === fullName(object));
+  const cached = cachedPods(deps, object);
+  const isScale = change?.after?.kind === "Scale";
+  const cluster = deps.clusters.as({ kind: "person", person, role: null }).get(object.cluster);
+  const read = async (): Promise<{ readonly live: KubeObject | null; readonly before: PodFigures | null }> => {
+    const live = cluster === null || (cached !== null && !isScale) ? undefined : await cluster.read(object);
+    if (cluster === null || live === undefined || isRefusal(live)) return { live: null, before: cached };
+    const pods = cached !== null || live === null ? [] : await listPods(cluster, object, live);
+    return { live, before: cached ?? (isRefusal(pods) ? null : podFigures(pods, deps.clock.now())) };
+  };
+  const waitMs = plan.undoIfWorse === undefined ? timeoutMs : timeoutWithUndoMs;
+  const { live, before } = await within(deps.clock, waitMs, read(), () => ({ live: null, before: cached }));
+  if (change === undefined || change.after === null) return { object, before };
+  const { spec, ...replicas } = specMarksOf(change.after);
+  if (isScale) return { object, before, ...replicas, ...(live === null ? {} : { spec: specDigestOf(live) }) };
+  // With fields that differ from one dry run to the next, or hidden values, the stored object is not as planned.
+  const isExact = change.shown === undefined && clusterConfig(deps, object.cluster)?.unstablePaths.length === 0;
+  return { object, before, ...replicas, ...(isExact ? { spec } : {}) };
+}

@@ -1,0 +1,36 @@
+// Tells whether a workload was changed, replaced or deleted after the change that is being checked.
+
+import { type Digest, digestOf } from "../../core/json/digest.ts";
+import { at, mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import type { CheckedWorkload } from "../../core/records/after-change.ts";
+import { normalizeObject } from "../../kubernetes/normalise.ts";
+import { ownerOf } from "../../kubernetes/writers.ts";
+
+/** The field manager of the HorizontalPodAutoscaler. */
+const autoscaler = "kube-controller-manager";
+
+export function specDigestOf(workload: KubeObject): Digest {
+  const { replicas: _, paused, ...spec } = mapAt(normalizeObject(workload), "spec");
+  // A plan may change a Rollout in two calls, and then no dry run shows `paused` as it ends up.
+  return digestOf(paused === true && workload.kind !== "Rollout" ? { ...spec, paused } : spec);
+}
+
+export function specMarksOf(workload: KubeObject): { readonly spec: Digest; readonly replicas?: number } {
+  // A Scale leaves out a zero.
+  const replicas =
+    workload.kind === "Scale" ? numberAt(workload, 0, "spec", "replicas") : at(workload, "spec", "replicas");
+  return { spec: specDigestOf(workload), ...(typeof replicas === "number" ? { replicas } : {}) };
+}
+
+/** An autoscaler's work is nobody's change. `live` is null where there is no such object. */
+export function isChangedSince({ object, spec, replicas }: CheckedWorkload, live: KubeObject | null): boolean {
+  if (live === null) return spec !== undefined;
+  if (object.uid !== "" && textAt(live, "metadata", "uid") !== object.uid) return true;
+  if (spec !== undefined && spec !== specDigestOf(live)) return true;
+  return replicas !== undefined && isScaledBySomebody(live, replicas);
+}
+
+export function isScaledBySomebody(live: KubeObject, replicas: number): boolean {
+  return replicas !== numberAt(live, replicas, "spec", "replicas") && ownerOf(live, "replicas") !== autoscaler;
+}

@@ -1,0 +1,120 @@
+// Checks once whether a change helped, and returns what is new. It stores nothing.
+
+import { within } from "../../core/async/within.ts";
+import { textAt } from "../../core/json/json.ts";
+import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
+import type { Attachment } from "../../core/messages/message.ts";
+import { plotFile } from "../../core/messages/plot-file.ts";
+import type { Person } from "../../core/person.ts";
+import { type AfterChange, type ChangeVerdict, windowEndOf } from "../../core/records/after-change.ts";
+import { isOver, type Request } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
+import { checkSamePerson, requesterOf } from "../decide/requester.ts";
+import type { Deps } from "../deps.ts";
+import { isChangedSince, specMarksOf } from "./changed-since.ts";
+import type { Finding, Moment } from "./finding.ts";
+import { judgeAll, nextVerdict, notKnown, verdictAfterLaterChange } from "./judge.ts";
+import { baselineMs, readWorkload, type WorkloadRead } from "./read.ts";
+import { mayShowOnCard } from "./readers.ts";
+import type { Found } from "./record.ts";
+
+/** Later than this after the window, the pods no longer tell of the change. */
+const maxLateMs = 10 * minuteMs;
+const plotTimeoutMs = 5_000;
+
+type Checked = Request & { readonly afterChange: AfterChange };
+
+export const isBeingChecked = (request: Request | null): request is Checked =>
+  request?.afterChange !== undefined && request.afterChange.closedAt === undefined;
+
+/** Empty where nothing is new. */
+export async function checkChange(deps: Deps, request: Checked): Promise<Found> {
+  const { afterChange, state, endedAt, execution, createdAt } = request;
+  const { verdict: shown, windowMs } = afterChange;
+  const now = deps.clock.now();
+  const end = windowEndOf(request) ?? Number.POSITIVE_INFINITY;
+  const startedAt = execution?.startedAt ?? createdAt;
+  const moment: Moment = { now, state, endedAt, windowMs, startedAt, isFinal: now >= end };
+  const closing = moment.isFinal ? { closedAt: now } : {};
+  const plain = (found: Finding): ChangeVerdict => ({
+    isOnCard: true,
+    servers: [],
+    isChangedSince: false,
+    ...found,
+    at: now,
+  });
+  // The card says already that the bot has undone it.
+  const isUndone = request.autoUndo?.state === "requested" || request.autoUndo?.state === "undone";
+  const changed = (): Found =>
+    isUndone
+      ? { closedAt: now }
+      : { closedAt: now, verdict: { ...plain(verdictAfterLaterChange(shown)), isChangedSince: true } };
+  // Its card says already that a later request, or a person, ended the watching.
+  if (state === "superseded") return shown && request.says.startsWith("superseded") ? changed() : { closedAt: now };
+  const unread = (why: string): Found => {
+    const next = nextVerdict(shown, notKnown(why), moment);
+    return { ...closing, ...(next && { verdict: plain(next) }) };
+  };
+  if (now > end + maxLateMs) return unread("the bot was not running at the end of the window");
+  const person = await requesterOf(deps, request);
+  if (isRefusal(person) || checkSamePerson(request.requester, person) !== null)
+    return unread("the requester's rights could not be checked");
+  const written = afterChange.workloads.filter(({ object }) => wasWritten(request, object));
+  const reads = await Promise.all(written.map((workload) => readWorkload(deps, workload, { person, moment })));
+  if (reads.some(({ workload, live }) => live !== undefined && isChangedSince(workload, live))) return changed();
+  const existing = reads.filter(({ live }) => live !== null);
+  const readings = existing.map(({ reading }) => reading);
+  const { of, ...found } = judgeAll(readings, moment, afterChange.leftOut);
+  const next = nextVerdict(shown, found, moment);
+  const kept = { ...closing, ...newMarks(request, reads) };
+  if (next === null || next.says === shown?.says) return kept;
+  const servers = of?.metrics.kind === "read" ? [of.metrics.server] : [];
+  const isOnCard = next.says === next.brief || (await mayShowOnCard(deps, request, servers));
+  const verdict = { ...plain(next), servers, isOnCard };
+  const object = existing.find(({ reading }) => reading === of)?.workload.object;
+  const isPlotted = isOnCard && next.says !== next.brief && object !== undefined;
+  const plot = isPlotted ? await plotOf(deps, object, { verdict, person, moment, id: request.id }) : null;
+  return { ...kept, verdict, ...(plot && { plot }) };
+}
+
+/** A plan that stopped halfway did not reach all of its workloads. */
+function wasWritten({ plan, execution }: Request, object: ObjectRef): boolean {
+  const index = plan.changes.findLastIndex((one) => one.kind === "object" && fullName(one.object) === fullName(object));
+  const state = execution?.steps.find((step) => step.index === index)?.state;
+  return index === -1 || state === "written" || state === "found-done";
+}
+
+/** Helm and GitOps controllers write the workloads themselves, so their result is known only when the request has ended. */
+function newMarks(request: Checked, reads: readonly WorkloadRead[]): Found {
+  if (!isOver(request)) return {};
+  const before = request.afterChange.workloads;
+  const workloads = before.map((workload) => {
+    const live = reads.find((read) => read.workload === workload)?.live;
+    if (workload.spec !== undefined || !live) return workload;
+    return { ...specMarksOf(live), ...workload, object: { ...workload.object, uid: textAt(live, "metadata", "uid") } };
+  });
+  return workloads.some((one, index) => one !== before[index]) ? { workloads } : {};
+}
+
+interface Plotting {
+  readonly id: string;
+  readonly verdict: ChangeVerdict;
+  readonly person: Person;
+  readonly moment: Moment;
+}
+
+async function plotOf(
+  deps: Deps,
+  object: ObjectRef,
+  { id, verdict, person, moment }: Plotting,
+): Promise<Attachment | null> {
+  const server = deps.systems.gauges().find(({ key }) => verdict.servers.includes(key));
+  if (server === undefined) return null;
+  const range = { fromMs: moment.startedAt - 3 * baselineMs, untilMs: moment.now, zone: person.zone };
+  const picture = await within(deps.clock, plotTimeoutMs, server.gauge.errorPlot(object, range), () => null);
+  if (picture === null) return null;
+  const file = plotFile({ ...picture, moments: [{ atMs: moment.startedAt, says: id }] }, verdict.says);
+  // A thread gets each name once.
+  return { ...file, name: `${moment.isFinal ? "final" : verdict.kind}-${file.name}` };
+}

@@ -1,0 +1,138 @@
+// Repeats the check after a change in memory, so that only news cost the store anything.
+// The stored job guarantees the final verdict; a process that starts takes up the checks of all open windows.
+
+import type { RequestId } from "../../core/ids.ts";
+import type { ObjectRef } from "../../core/kube/kube.ts";
+import type { Job } from "../../core/ports/store.ts";
+import { windowEndOf } from "../../core/records/after-change.ts";
+import { objectChanges } from "../../core/records/plan.ts";
+import type { Request } from "../../core/records/request.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
+import type { Deps } from "../deps.ts";
+import type { ChangeChecks } from "../handling.ts";
+import { noteBefore } from "./before.ts";
+import { checkChange, isBeingChecked } from "./check.ts";
+import { cachedPods } from "./pods.ts";
+import { recordFound } from "./record.ts";
+import { checkJob } from "./schedule.ts";
+
+/** The watch cache is free to look at. */
+const maxTickMs = 5_000;
+const minTickMs = 100;
+/** The cluster and the metrics are asked at every sixth tick, and at once when the cache shows trouble. */
+const ticksPerCheck = 6;
+/** Further changes get their verdict at the end of their window. */
+const maxChecks = 500;
+
+export interface RunningChecks extends ChangeChecks {
+  job(job: Job, signal: AbortSignal): Promise<undefined | { readonly againAt: number }>;
+  /** Takes up the windows that are open. Never rejects. */
+  resume(): Promise<void>;
+  /** Waits for no read. Never rejects. */
+  stop(): Promise<void>;
+}
+
+interface Running {
+  readonly abort: AbortController;
+  /** As it was last read or stored. */
+  request: Request;
+}
+
+export function makeChangeChecks(deps: Deps): RunningChecks {
+  const running = new Map<RequestId, Running>();
+  let isStopped = false;
+  const start = (request: Request, until?: AbortSignal): void => {
+    running.get(request.id)?.abort.abort("replaced");
+    running.delete(request.id);
+    if (isStopped || !isBeingChecked(request)) return;
+    for (const earlier of running.values()) if (isOvertaken(earlier.request, request)) earlier.abort.abort("overtaken");
+    if (running.size >= maxChecks) return;
+    const abort = new AbortController();
+    const own: Running = { abort, request };
+    running.set(request.id, own);
+    const signal = until === undefined ? abort.signal : AbortSignal.any([abort.signal, until]);
+    void keepChecking(deps, own, signal).finally(() => {
+      if (running.get(request.id) === own) running.delete(request.id);
+    });
+  };
+  return {
+    noteBefore: (request, plan, requester) => noteBefore(deps, request, plan, requester),
+    start,
+    async job({ request: id }, signal) {
+      const stored = await deps.store.requests.get(id);
+      const request = stored === null ? null : await unlessAborted(signal, checkAndRecord(deps, stored, signal));
+      if (signal.aborted) return { againAt: deps.clock.now() };
+      if (request !== null) start(request);
+      return isBeingChecked(request) ? { againAt: windowEndOf(request) ?? deps.clock.now() + maxTickMs } : undefined;
+    },
+    async resume() {
+      try {
+        const open = { kinds: ["after-change"], by: Number.MAX_SAFE_INTEGER, limit: maxChecks } as const;
+        for (const job of await deps.store.jobs.standing(open)) {
+          const request = isStopped ? null : await deps.store.requests.get(job.request);
+          if (request !== null && !running.has(request.id)) start(request);
+        }
+      } catch (error) {
+        deps.log.warn("earlier changes are checked only at the end of their window", { why: errorMessage(error) });
+      }
+    },
+    async stop() {
+      isStopped = true;
+      const ids = [...running.keys()];
+      for (const { abort } of running.values()) abort.abort("stopped");
+      if (deps.store.exclusive || ids.length === 0) return;
+      // Another replica goes on with them.
+      await deps.store
+        .transact(async (tx) => {
+          for (const id of ids) await tx.jobs.put(checkJob(id, deps.clock.now()));
+        })
+        .catch((error: unknown) => deps.log.info("checks were not handed over", { why: errorMessage(error) }));
+    },
+  };
+}
+
+/** All that is left to say is that it was changed again. With nothing on its card to correct, that can wait for its job. */
+function isOvertaken({ afterChange, execution, state }: Request, later: Request): boolean {
+  if (state !== "done" || afterChange === undefined || afterChange.verdict !== undefined) return false;
+  if ((execution?.startedAt ?? 0) >= (later.execution?.startedAt ?? 0)) return false;
+  const isChanged = (object: ObjectRef): boolean =>
+    objectChanges(later.plan.changes).some((one) => one.object.uid === object.uid && one.object.name === object.name);
+  return afterChange.workloads.some(({ object }) => isChanged(object));
+}
+
+async function checkAndRecord(deps: Deps, request: Request, signal: AbortSignal): Promise<Request | null> {
+  if (!isBeingChecked(request)) return request;
+  const found = await checkChange(deps, request);
+  return signal.aborted || Object.keys(found).length === 0 ? request : recordFound(deps, request, found);
+}
+
+/** Ends before the window does: the final verdict is the job's. */
+async function keepChecking(deps: Deps, own: Running, signal: AbortSignal): Promise<void> {
+  let request: Request | null = own.request;
+  for (let tick = 1; isBeingChecked(request); tick += 1) {
+    const { windowMs, workloads, verdict } = request.afterChange;
+    await deps.clock.wait(Math.max(minTickMs, Math.min(maxTickMs, windowMs / 60)), signal);
+    if (signal.aborted || deps.clock.now() >= (windowEndOf(request) ?? Number.POSITIVE_INFINITY)) return;
+    const hasTrouble = workloads.some(({ object, before }) => {
+      const now = cachedPods(deps, object);
+      return now !== null && before !== null && (now.restarting > before.restarting || now.stuck > before.stuck);
+    });
+    if (tick % ticksPerCheck !== 0 && (!hasTrouble || verdict?.kind === "worse")) continue;
+    try {
+      request = await checkAndRecord(deps, request, signal);
+      own.request = request ?? own.request;
+    } catch (error) {
+      if (!signal.aborted)
+        deps.log.info("a change was not checked", { request: own.request.id, why: errorMessage(error) });
+    }
+  }
+}
+
+/** A read that hangs must not delay the shutdown. */
+async function unlessAborted<T>(signal: AbortSignal, work: Promise<T>): Promise<T | null> {
+  const { promise, resolve } = Promise.withResolvers<null>();
+  const leave = (): void => resolve(null);
+  if (signal.aborted) leave();
+  signal.addEventListener("abort", leave, { once: true });
+  return Promise.race([work, promise]).finally(() => signal.removeEventListener("abort", leave));
+}

@@ -1,0 +1,49 @@
+// Reads a workload's requests and errors for a person, under the policy. Canaries and the check after a change use it.
+
+import { decidePolicy } from "../../approvals/policy/policy.ts";
+import type { ObjectRef } from "../../core/kube/kube.ts";
+import type { Person } from "../../core/person.ts";
+import { policyRequesterOf } from "../../core/policy/policy.ts";
+import type { Served, TimeRange } from "../../core/ports/gauge.ts";
+import type { GaugeServer } from "../../core/ports/systems.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { denied } from "../decide/denied.ts";
+import type { Deps } from "../deps.ts";
+import { inSystem, whereOf } from "../plan/question.ts";
+
+/** The servers that may have metrics of a cluster. */
+export function gaugesOf({ systems }: Pick<Deps, "systems">, cluster: string): readonly GaugeServer[] {
+  return systems.gauges().filter(({ clusters }) => clusters.length === 0 || clusters.includes(cluster));
+}
+
+/** Asks the policy as if the person typed `metrics`. */
+export function checkMayReadMetrics(
+  deps: Deps,
+  server: GaugeServer,
+  { person, query }: { readonly person: Person; readonly query: string },
+): Refusal | null {
+  const places = (server.clusters.length === 0 ? [""] : server.clusters).map((cluster) =>
+    inSystem(server.system, { cluster, environment: whereOf(deps).environmentOf(cluster) }),
+  );
+  const about = { args: { query }, places, risks: [], dryRun: false, now: deps.clock.now() };
+  const decision = decidePolicy(deps.policy(), {
+    verb: "metrics",
+    verbKind: "read",
+    who: policyRequesterOf(person),
+    ...about,
+  });
+  if (decision.kind === "deny") return denied(decision, { verb: "metrics" });
+  return null;
+}
+
+export const mayReadErrors = (deps: Deps, server: GaugeServer, person: Person): boolean =>
+  checkMayReadMetrics(deps, server, { person, query: "errors" }) === null;
+
+/** null where the server has no data on the workload's requests in that time. */
+export async function readServed(
+  deps: Deps,
+  server: GaugeServer,
+  { person, workload, ...range }: TimeRange & { readonly person: Person; readonly workload: ObjectRef },
+): Promise<Served | null | Refusal> {
+  return checkMayReadMetrics(deps, server, { person, query: "errors" }) ?? server.gauge.served(workload, range);
+}

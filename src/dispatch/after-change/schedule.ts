@@ -1,0 +1,23 @@
+// Stores the job that ends the check after a change, in the transaction that ends its request.
+
+import type { RequestId } from "../../core/ids.ts";
+import type { Job, Tx } from "../../core/ports/store.ts";
+import { windowEndOf } from "../../core/records/after-change.ts";
+import type { Request } from "../../core/records/request.ts";
+
+export const checkJob = (id: RequestId, dueAt: number): Job => ({
+  id: `after-change:${id}`,
+  kind: "after-change",
+  request: id,
+  dueAt,
+});
+
+/** Until the request ends, whoever verifies it also checks it, and recovery sees to that. */
+export async function scheduleCheck(tx: Tx, request: Request, now: number): Promise<void> {
+  const { afterChange, execution, state } = request;
+  const end = windowEndOf(request);
+  if (end === null || afterChange === undefined || afterChange.closedAt !== undefined) return;
+  if (!execution?.steps.some((step) => step.state === "written" || step.state === "found-done")) return;
+  const canWait = state === "done" && afterChange.workloads.every(({ spec }) => spec !== undefined);
+  await tx.jobs.put(checkJob(request.id, canWait ? end : now));
+}

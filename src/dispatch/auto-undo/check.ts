@@ -1,0 +1,59 @@
+// Checks that an automatic undo still fits: nobody has changed the workload, and what it restores is not failing too.
+
+import { at, listAt, textAt } from "../../core/json/json.ts";
+import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import type { WorkloadState } from "../../core/records/auto-undo.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { objectChanges, type Plan } from "../../core/records/plan.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { imagesOf } from "../../kubernetes/history.ts";
+import { crashReasonOf, runningPodsOf } from "../../kubernetes/live/crashing-pods.ts";
+import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
+import { podState } from "../../kubernetes/pod-state.ts";
+import { workloadStateOf } from "../../kubernetes/workload-state.ts";
+import { isScaledBySomebody } from "../after-change/changed-since.ts";
+
+const changedSince = (name: string): Refusal =>
+  refuse("stale-object", `Somebody has changed ${name} since.`, `See what changed: \`/ops changes ${name}\``);
+
+/** `left`: the workload as the change left it. Reads with the requester's rights. */
+export async function checkUnchanged(clusters: Clusters, plan: Plan, left: WorkloadState): Promise<Live | Refusal> {
+  const [change] = objectChanges(plan.changes);
+  if (change === undefined) throw new Error("a plan with an undo changes one object");
+  const name = fullName(change.object);
+  const live = await readLive(clusters, change.object);
+  if (isRefusal(live)) return live;
+  const now = workloadStateOf(live.object);
+  const isSame =
+    live.ref.uid === change.object.uid &&
+    now.digest === left.digest &&
+    !isScaledBySomebody(live.object, left.replicas) &&
+    // A higher revision shows a template that was changed and changed back.
+    now.revision <= left.revision;
+  return isSame ? live : changedSince(name);
+}
+
+/** Asked whenever the undo is planned again, so also after a hold, a conflict or a crash. */
+export async function checkUndoFits(clusters: Clusters, undo: Plan, left: WorkloadState): Promise<Refusal | null> {
+  const live = await checkUnchanged(clusters, undo, left);
+  if (isRefusal(live)) return live;
+  const cluster = clusterOf(clusters, live.ref.cluster);
+  if (isRefusal(cluster)) return cluster;
+  const [change] = objectChanges(undo.changes);
+  if (change === undefined || change.after?.kind === "Scale") return null;
+  const pods = await runningPodsOf(cluster, live);
+  if (isRefusal(pods)) return pods;
+  const old = pods.filter((pod) => runsImagesOf(pod, change));
+  const crash = old.map(crashReasonOf).find((reason) => reason !== null);
+  // One pod of the old revision may fail under the load that the new ones don't take.
+  if (crash === undefined || old.some((pod) => podState(pod).ready)) return null;
+  const hint = `Find the cause: \`/ops diagnose ${fullName(live.ref)}\``;
+  return refuse("no-exact-undo", `The pods of the earlier revision fail too (${crash}).`, hint);
+}
+
+function runsImagesOf(pod: KubeObject, { after }: PreviewedChange): boolean {
+  const running = ["initContainers", "containers"].flatMap((list) => listAt(pod, "spec", list));
+  const restored = imagesOf(at(after, "spec", "template"));
+  return restored.every((image) => running.some((container) => textAt(container, "image") === image));
+}

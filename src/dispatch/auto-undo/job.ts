@@ -1,0 +1,87 @@
+// The job of an armed undo: waits until the change turns out worse, or its window ends.
+
+import type { Job } from "../../core/ports/stored-jobs.ts";
+import { expiredUnused } from "../../core/records/auto-undo.ts";
+import { changedObjects } from "../../core/records/plan.ts";
+import type { Request } from "../../core/records/request.ts";
+import { checkJob } from "../after-change/schedule.ts";
+import type { Deps } from "../deps.ts";
+import { isTransient } from "../execute/execute.ts";
+import type { CommandDeps } from "../handling.ts";
+import { isKnownWorse, recordAutoUndo, recordDelay } from "./record.ts";
+import { requestUndo } from "./request-undo.ts";
+
+const pollIntervalMs = 2_000;
+/** The last check of a window takes a moment, and so does the start of the undo that it asks for. */
+const graceMs = 10_000;
+/** The check runs in the memory of one replica. If that dies, another one takes it up within this time. */
+const renewCheckMs = 30_000;
+
+export async function advanceAutoUndo(
+  handling: CommandDeps,
+  { request: id, dueAt }: Job,
+): Promise<undefined | { readonly againAt: number }> {
+  const { deps } = handling;
+  const change = await deps.store.requests.get(id);
+  if (change?.autoUndo?.state !== "armed") return undefined;
+  const now = deps.clock.now();
+  const again = { againAt: now + pollIntervalMs };
+  if (change.state === "executing") return again;
+  const needless = whyNeedless(change);
+  if (needless !== null) return disarm(deps, change, { says: needless, notifies: isKnownWorse(change) });
+  const windowEnd = windowEndOf(change, now);
+  const worse = worseningOf(change);
+  if (worse === null) {
+    const isOver = now >= windowEnd + graceMs || change.afterChange?.closedAt !== undefined;
+    if (isOver) return disarm(deps, change, { says: expiredUnused, notifies: false });
+    const isDue = Math.floor(now / renewCheckMs) > Math.floor((dueAt - pollIntervalMs) / renewCheckMs);
+    if (isDue && change.endedAt !== null && !deps.store.exclusive)
+      await deps.store.transact((tx) => tx.jobs.put(checkJob(id, now)));
+    return again;
+  }
+  const until = Math.max(windowEnd, Math.min(worse.at, windowEnd) + graceMs);
+  const refusal =
+    now < until ? await requestUndo(handling, change, { why: worse.why, until }) : { message: "Its window has ended." };
+  if (refusal === null) return undefined;
+  if ("code" in refusal && isTransient(refusal) && now + pollIntervalMs < until) {
+    if (change.autoUndo.isDelayed !== true) await recordDelay(deps, change);
+    return again;
+  }
+  return disarm(deps, change, { says: `${worse.why} NOT undone: ${refusal.message}`, notifies: true });
+}
+
+/** A rollout that outlasts its time, or a bot that was down, does not move the window. */
+function windowEndOf({ plan, execution, endedAt }: Request, now: number): number {
+  const latest = (execution?.startedAt ?? 0) + plan.verifyWithinMs;
+  return Math.min(endedAt ?? now, latest) + (plan.undoIfWorse?.windowMs ?? 0);
+}
+
+function whyNeedless({ state, says, execution, afterChange, plan }: Request): string | null {
+  if (state === "superseded") return `No undo any more: ${says}.`;
+  if (!execution?.steps.some((step) => step.state === "written" || step.state === "found-done"))
+    return "No undo: the change is not known to be written as approved.";
+  if (afterChange?.verdict?.isChangedSince !== true) return null;
+  return `No undo any more: somebody has changed ${changedObjects(plan.changes)[0]?.name} since.`;
+}
+
+/** Missing data is no reason: neither an unknown verdict nor a rollout that was not confirmed. */
+function worseningOf({ state, endedAt, afterChange }: Request): { readonly why: string; readonly at: number } | null {
+  const verdict = afterChange?.verdict;
+  // The undo's card may have other readers than the change's, so it gets no figures.
+  if (verdict?.kind === "worse") return { why: verdict.brief, at: verdict.at };
+  return state === "failed" && endedAt !== null ? { why: "The rollout failed.", at: endedAt } : null;
+}
+
+async function disarm(
+  deps: Deps,
+  { id }: Request,
+  { says, notifies }: { readonly says: string; readonly notifies: boolean },
+): Promise<undefined> {
+  await deps.store.transact(async (tx) => {
+    const change = await tx.requests.get(id);
+    if (change?.autoUndo?.state === "armed")
+      await recordAutoUndo(deps, tx, change, { autoUndo: { state: "not-undone", says }, notifies });
+  });
+  deps.nudge();
+  return undefined;
+}

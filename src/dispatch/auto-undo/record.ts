@@ -1,0 +1,108 @@
+// Stores how the undo of a change stands, with its audit record, its line on the card and its message.
+
+import { fullName } from "../../core/kube/kube.ts";
+import { message, person } from "../../core/messages/message.ts";
+import type { Person } from "../../core/person.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { AutoUndo } from "../../core/records/auto-undo.ts";
+import { changedObjects } from "../../core/records/plan.ts";
+import { approvingUsers, isOver, type Request } from "../../core/records/request.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import { worseNotice } from "../after-change/record.ts";
+import { appendAudit } from "../append-audit.ts";
+import { requestEvent } from "../audit-events.ts";
+import type { Deps } from "../deps.ts";
+import { cardKey, cardOf } from "../request/messages.ts";
+
+type Later = Exclude<AutoUndo, { state: "armed" }>;
+
+const auditCodes = {
+  requested: "undo.intended",
+  held: "undo.delayed",
+  undone: "undo.ended",
+  "not-undone": "undo.ended",
+} as const;
+
+interface Telling {
+  /** Whether the requester and the approvers are notified. The card always says it. */
+  readonly notifies: boolean;
+  readonly by?: Person;
+}
+
+/** `change` must have been read in this transaction. */
+export async function recordAutoUndo(
+  deps: Deps,
+  tx: Tx,
+  change: Request,
+  { autoUndo, notifies, by }: Telling & { readonly autoUndo: Later },
+): Promise<Request> {
+  const next = { ...change, autoUndo, revision: change.revision + 1 };
+  if (!(await tx.requests.replace(next, change.revision)))
+    throw new Error(`request ${change.id} changed within its own transaction`);
+  const { state, says } = autoUndo;
+  const details = { object: changedObjects(next.plan.changes).map(fullName).join(), says, isDrill: false };
+  const outcome = notifies && (state === "held" || state === "not-undone") ? "failed" : "ok";
+  const event = requestEvent(auditCodes[state], next, { actor: by ?? null, outcome, details });
+  await appendAudit(tx, event, deps.channels.audit);
+  await tx.outbox.put(cardOf(deps, next, { halted: null }));
+  if (change.autoUndo?.state === "armed" && state === "not-undone" && isKnownWorse(next)) {
+    const isTold = notifies ? next.askedIn.channelId === next.card.channelId : change.autoUndo.isDelayed === true;
+    if (!isTold) await tx.outbox.put(worseNotice(deps, next));
+  }
+  if (!notifies) return next;
+  const people = [...new Set([next.requester.userId, ...approvingUsers(next)])].flatMap((one) => [person(one), " "]);
+  const icon = outcome === "ok" ? "undo" : "stop";
+  await tx.outbox.put({
+    key: `auto-undo:${next.id}:${state}`,
+    living: false,
+    to: { channelId: next.card.channelId, thread: { key: cardKey(next) } },
+    message: message(says, [{ kind: "text", icon, text: [...people, ...sentence(says)] }]),
+    request: next.id,
+    lane: "story",
+  });
+  return next;
+}
+
+/** After a later request, the harm is no news. */
+export const isKnownWorse = ({ afterChange, state }: Request): boolean =>
+  afterChange?.verdict?.kind === "worse" && state !== "superseded";
+
+/** The undo is tried until its window ends. Its requester must not learn of the harm only then. */
+export async function recordDelay(deps: Deps, { id }: Request): Promise<void> {
+  await deps.store.transact(async (tx) => {
+    const change = await tx.requests.get(id);
+    if (change?.autoUndo?.state !== "armed" || change.autoUndo.isDelayed === true) return;
+    const next: Request = {
+      ...change,
+      autoUndo: { ...change.autoUndo, isDelayed: true },
+      revision: change.revision + 1,
+    };
+    if (!(await tx.requests.replace(next, change.revision)))
+      throw new Error(`request ${id} changed within its own transaction`);
+    if (isKnownWorse(next)) await tx.outbox.put(worseNotice(deps, next));
+  });
+  deps.nudge();
+}
+
+/** In the transaction of each step of an undo's own request. */
+export async function syncAutoUndo(deps: Deps, tx: Tx, undo: Request): Promise<void> {
+  if (undo.undoes === undefined) return;
+  const isHeld = undo.state === "approved" && undo.onHold === true;
+  const change = isHeld || isOver(undo) ? await tx.requests.get(undo.undoes.request) : null;
+  const state = change?.autoUndo?.state;
+  if (change === null || (state !== "requested" && (state !== "held" || isHeld))) return;
+  const autoUndo = { by: undo.id, ...standingOf(undo, undo.undoes.why) };
+  // The undo's card has told the requester, in the same channel.
+  const isTold =
+    undo.state === "done" && undo.card.channelId === change.card.channelId && approvingUsers(change).length === 0;
+  await recordAutoUndo(deps, tx, change, { autoUndo, notifies: !isTold });
+}
+
+function standingOf({ id, state, says, execution }: Request, why: string): Pick<Later, "state" | "says"> {
+  if (state === "approved") return { state: "held", says: `${why} The undo ${id} is on hold: ${says}` };
+  if (state === "done") return { state: "undone", says: `${why} Undone and verified by ${id}.` };
+  if (state === "expired")
+    return { state: "not-undone", says: `${why} NOT undone: the undo ${id} was on hold until its window ended.` };
+  if (execution === null) return { state: "not-undone", says: `${why} NOT undone by ${id}: ${says}` };
+  return { state: "not-undone", says: `${why} The undo ${id} began, and is not confirmed: ${says}` };
+}

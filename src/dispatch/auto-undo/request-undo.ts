@@ -1,0 +1,84 @@
+// Turns the undo that was approved with a change into a request of its own, which the executor runs like any other.
+
+import { newRequestId } from "../../core/ids.ts";
+import type { UndoneChange } from "../../core/records/auto-undo.ts";
+import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { decideNow } from "../decide/decide-now.ts";
+import { asApprovedUndo } from "../decide/demanded-undo.ts";
+import { denied } from "../decide/denied.ts";
+import { requestedIn, withIncidents } from "../decide/with-incidents.ts";
+import { actAs, commandContextOfRequest } from "../execute/context.ts";
+import type { CommandDeps } from "../handling.ts";
+import { invokeAgain } from "../parse/invoke.ts";
+import { preparePlan } from "../plan/prepare.ts";
+import { questionAbout } from "../plan/question.ts";
+import { createRequest } from "../request/create.ts";
+import { checkUnchanged, checkUndoFits } from "./check.ts";
+import { recordAutoUndo } from "./record.ts";
+
+/** Returns null once the request is stored. A halt or a freeze does not stop that: the request waits for their end. */
+export async function requestUndo(
+  handling: CommandDeps,
+  change: Request,
+  { why, until }: Pick<UndoneChange, "why" | "until">,
+): Promise<Refusal | null> {
+  const { deps } = handling;
+  const { autoUndo, digestKey, reason } = change;
+  const planned = change.plan.undoIfWorse;
+  const action = planned && deps.verbs.get(planned.verb);
+  if (planned === undefined || action === undefined || autoUndo?.state !== "armed") return notAsApproved;
+  const acting = await actAs(handling, change);
+  if (isRefusal(acting)) return acting;
+  const { requester: person, clusters } = acting;
+  if (isRefusal(person)) return person;
+  const { left } = autoUndo;
+  const live = await checkUnchanged(clusters, change.plan, left);
+  const invoked = isRefusal(live) ? live : await invokeAgain(clusters, action, planned);
+  if (isRefusal(invoked)) return invoked;
+  const [now, requestId] = [deps.clock.now(), newRequestId(deps.random)];
+  const commandContext = { ...commandContextOfRequest(change, person), requestedAt: now, requestId };
+  const ports = handling.portsFor(person, action);
+  const plan = await preparePlan(deps, ports, { action, args: invoked.args, commandContext, digestKey });
+  if (isRefusal(plan)) return plan;
+  const unfit = plan.digest === planned.digest ? await checkUndoFits(clusters, plan, left) : notAsApproved;
+  if (unfit !== null) return unfit;
+  const about = await questionAbout(deps, invoked, plan, { person, now, dryRun: false, reason });
+  const question = await withIncidents(deps, about, requestedIn(change));
+  if (isRefusal(question)) return question;
+  const glass = activeBreakGlassUse(change) === null ? {} : ({ isByBreakGlass: true } as const);
+  const undoes = { request: change.id, met: change.requirement, ...glass, left, why, until };
+  const decision = await asApprovedUndo(deps, undoes, await decideNow(deps, question, { throughFreezes: true }));
+  if (isRefusal(decision)) return decision;
+  if (decision.kind === "deny") return denied(decision, { verb: action.name });
+  const { authors, askedIn, incident } = change;
+  const made = await createRequest(deps, {
+    invoked,
+    plan,
+    question,
+    decision,
+    commandContext,
+    reason,
+    authors,
+    askedIn,
+    digestKey,
+    incident,
+    undoes,
+    deliveryKey: `auto-undo:${requestId}`,
+    // The change and its undo are stored together, so two replicas or a crash can't request it twice.
+    admits: async (tx) => {
+      const stored = await tx.requests.get(change.id);
+      if (stored?.autoUndo?.state !== "armed" || stored.state === "superseded")
+        return refuse("request-over", "It was called off.", "");
+      const says = `${why} The bot undoes ${change.id} by ${requestId}: ${plan.title}.`;
+      await recordAutoUndo(deps, tx, stored, {
+        autoUndo: { state: "requested", by: requestId, says },
+        notifies: false,
+      });
+      return null;
+    },
+  });
+  return isRefusal(made) ? made : null;
+}
+
+const notAsApproved = refuse("plan-drifted", "The undo would now do something else than was approved.", "");

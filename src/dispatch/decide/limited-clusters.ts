@@ -1,0 +1,110 @@
+// Wraps an account's clusters so that it reads only what one of the people whom it reads for may read too.
+import { asGet } from "../../approvals/policy/implied.ts";
+import type { Access } from "../../core/kube/access.ts";
+import { type Kind, singularOf } from "../../core/kube/kube.ts";
+import type { Person } from "../../core/person.ts";
+import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import { placesOf } from "../../kubernetes/live/places.ts";
+import type { Deps } from "../deps.ts";
+import { type Asking, mayRead } from "../names/may-read.ts";
+import { deniedRead } from "./readable-clusters.ts";
+
+type Limiting = Asking & Pick<Deps, "people">;
+
+export function limitedClusters(deps: Limiting, clusters: Clusters, { runsAs }: Person): Clusters {
+  const userIds = runsAs?.readsFor;
+  if (userIds === undefined) return clusters;
+  return {
+    ...clusters,
+    get(name) {
+      const cluster = clusters.get(name);
+      return cluster && limited(cluster, (wanted) => checkAny(deps, userIds, { ...wanted, cluster: name }));
+    },
+  };
+}
+
+interface Wanted extends Access {
+  /** Where it has no namespace, it is of all of them. */
+  readonly isNamespaced: boolean;
+}
+
+async function checkAny(
+  deps: Limiting,
+  userIds: readonly string[],
+  wanted: Wanted & { readonly cluster: string },
+): Promise<Refusal | null> {
+  const { cluster, isNamespaced: _, ...access } = wanted;
+  let unanswered: Refusal | null = null;
+  for (const userId of userIds) {
+    const person = await deps.people.person(userId);
+    const may = isRefusal(person)
+      ? person.code === "identity-unknown" && person
+      : isWithinPolicy(deps, person, wanted) &&
+        (await deps.clusters.as({ kind: "person", person, role: null }).get(cluster)?.mayRead(access));
+    if (may === true) return null;
+    if (isRefusal(may)) unanswered = may;
+  }
+  // Missing data must not look like an object that may not be read.
+  if (unanswered !== null) return refuse("cluster-unreachable", unanswered.message, unanswered.hint);
+  return refuse(
+    "cluster-forbids",
+    `Whoever began this watch may not read ${wanted.resource} there.`,
+    "See `/ops watches`",
+  );
+}
+
+function isWithinPolicy(deps: Limiting, person: Person, wanted: Wanted & { readonly cluster: string }): boolean {
+  const { cluster, namespace, group, resource, subresource, isNamespaced } = wanted;
+  const target: Target = namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };
+  const verb = subresource === "log" ? "logs" : "status";
+  if (isNamespaced && !mayRead(deps, person, { verb, places: [target] })) return false;
+  const name = group === "" ? resource : `${resource}.${group}`;
+  const reads = placesOf(deps.clusters, target).flatMap((place) => asGet({ ...place, kind: singularOf(name) }, [name]));
+  return deniedRead(deps, person, reads) === null;
+}
+
+function limited(cluster: Cluster, check: (wanted: Wanted) => Promise<Refusal | null>): Cluster {
+  const of = (verb: string, { kind, namespace }: { readonly kind: Kind; readonly namespace: string | null }) =>
+    check({ verb, group: kind.group, resource: kind.resource, namespace, isNamespaced: kind.namespaced });
+  const logsOf = (namespace: string) =>
+    check({ verb: "get", group: "", resource: "pods", subresource: "log", namespace, isNamespaced: true });
+  const guarded = (reads: Cluster["shared"]): Cluster["shared"] => ({
+    read: async (object) => (await of("get", object)) ?? reads.read(object),
+    list: async (query) => (await of("list", query)) ?? reads.list(query),
+    table: async (query) => (await of("list", query)) ?? reads.table(query),
+    logs: async (query) => (await logsOf(query.namespace)) ?? reads.logs(query),
+  });
+  return {
+    ...cluster,
+    ...guarded(cluster),
+    shared: guarded(cluster.shared),
+    readSub: async (object, subresource) => (await of("get", object)) ?? cluster.readSub(object, subresource),
+    certificateIn: async (secret) => (await of("get", secret)) ?? cluster.certificateIn(secret),
+    helmManifestIn: async (secret, kinds) => (await of("get", secret)) ?? cluster.helmManifestIn(secret, kinds),
+    watchedApps: async (kind, namespace) =>
+      (await of("list", { kind, namespace })) === null ? cluster.watchedApps(kind, namespace) : null,
+    async usage(resource, namespace) {
+      const wanted = { verb: "list", group: "metrics.k8s.io", resource, namespace, isNamespaced: resource === "pods" };
+      return (await check(wanted)) ?? cluster.usage(resource, namespace);
+    },
+    async mayRead(access) {
+      const refusal = await check({ ...access, isNamespaced: access.namespace !== null });
+      return refusal === null ? cluster.mayRead(access) : refusal.code === "cluster-unreachable" && refusal;
+    },
+    async changes(query) {
+      const seen = await cluster.changes(query);
+      if (isRefusal(seen)) return seen;
+      const refusals = await Promise.all(
+        seen.changes.map(async ({ kind: word, namespace }) => {
+          // Helm keeps its releases in Secrets.
+          const kind = await cluster.kindOf(word === "HelmRelease" ? "secrets" : word);
+          return isRefusal(kind) ? kind : of("list", { kind, namespace: namespace || null });
+        }),
+      );
+      const unanswered = refusals.find((one) => one?.code === "cluster-unreachable");
+      return unanswered ?? { ...seen, changes: seen.changes.filter((_, index) => refusals[index] === null) };
+    },
+  };
+}

@@ -1,0 +1,69 @@
+// Splits a parameter that holds several answers, such as `production for 2h`, into fields, and joins them again.
+
+import type { FormValues } from "../../core/ports/surface.ts";
+import { refuse } from "../../core/refusal.ts";
+import { optionalWordOf, type Params, readDuration, word, wordOf } from "../../core/verbs/params.ts";
+
+interface Compound {
+  /** The verb's parameter. */
+  readonly key: string;
+  readonly parts: Params;
+  /** Its named groups are the parts. It matches any text. */
+  readonly pattern: RegExp;
+  readonly join: (values: FormValues) => string;
+}
+
+/** Without the words that begin the next part, so that no part can stand in for another. */
+const readNames = (text: string) =>
+  /(^|\s)(for|because)(\s|$)/i.test(text)
+    ? refuse("bad-argument", "This field takes only names.", "The length and the reason have their own fields.")
+    : text;
+
+const after = (keyword: string, value = ""): string => (value === "" ? "" : ` ${keyword} ${value}`);
+
+const compounds: ReadonlyMap<string, Compound> = new Map<string, Compound>([
+  [
+    "freeze",
+    {
+      key: "scope",
+      parts: {
+        scope: wordOf({ usage: "SCOPE", summary: "an environment, a cluster or a namespace" }, readNames),
+        for: optionalWordOf({ usage: "DURATION", summary: "4h if left out" }, readDuration),
+      },
+      pattern: /^(?<scope>.*?)(?:(?:^| )for (?<for>.*))?$/is,
+      join: (values) => `${values.scope ?? ""}${after("for", values.for)}`,
+    },
+  ],
+  [
+    "delegate",
+    {
+      key: "terms",
+      parts: {
+        groups: optionalWordOf({ usage: "GROUPS", summary: "all of yours if left out" }, readNames),
+        for: wordOf({ usage: "DURATION", summary: "" }, readDuration),
+        reason: word({ usage: "REASON", summary: "" }),
+      },
+      pattern: /^(?<groups>.*?)(?:(?:^| )for (?<for>.*?))?(?:(?:^| )because (?<reason>.*))?$/is,
+      join: (values) => `${values.groups ?? ""}${after("for", values.for)}${after("because", values.reason)}`.trim(),
+    },
+  ],
+]);
+
+export const compoundOf = (verb: string): Compound | null => compounds.get(verb) ?? null;
+
+/** Typed arguments as the values of fields. */
+export function split(verb: string, typed: FormValues): FormValues {
+  const compound = compoundOf(verb);
+  if (compound === null) return typed;
+  const { [compound.key]: text = "", ...others } = typed;
+  const parts = Object.entries(compound.pattern.exec(text)?.groups ?? {}).filter(([, value]) => Boolean(value));
+  return { ...others, ...Object.fromEntries(parts) };
+}
+
+/** The values of fields as typed arguments. */
+export function joined(verb: string, values: FormValues): FormValues {
+  const compound = compoundOf(verb);
+  if (compound === null) return values;
+  const others = Object.entries(values).filter(([key]) => !Object.hasOwn(compound.parts, key));
+  return { ...Object.fromEntries(others), [compound.key]: compound.join(values) };
+}

@@ -1,0 +1,64 @@
+// Reads a line once more after it was refused as typed: as another tool's line, with inexact names, or as a phrase.
+// An exact command never gets here, so it costs nothing and keeps its meaning.
+
+import type { CommandInput, Reply } from "../../core/ports/surface.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { RefusalCode } from "../../core/refusal-codes.ts";
+import type { CommandDeps } from "../handling.ts";
+import { looksInexact, replyByNames } from "../names/reply.ts";
+import type { Parsed } from "../parse/parsed.ts";
+import { isQuestion, mayGuess } from "./reply.ts";
+
+export interface Failed {
+  readonly input: CommandInput;
+  readonly parsed: Parsed | Refusal;
+  /** null for a line that was not refused, and would be misread. */
+  readonly code: RefusalCode | null;
+  /** Handles a command without reading it again. */
+  readonly run: (input: CommandInput, parsed: Parsed) => Promise<Reply>;
+  /** Gives and records a refusal in place of the first one. */
+  readonly refused: (said: Refusal) => Promise<Reply>;
+}
+
+/** null: the line means nothing else. */
+export async function reread(handling: CommandDeps, failed: Failed): Promise<Reply | null> {
+  const { input, parsed, code } = failed;
+  if (!mayGuess(input) || input.isReread === true || input.document !== null) return null;
+  // A verb alone is no phrase: it opens its form, for which Slack gives three seconds.
+  const isVerbAlone = !isRefusal(parsed) && input.text.trim().toLowerCase() === parsed.action.name;
+  if (code !== null && (isVerbAlone || !aboutWords.test(code))) return replyByNames(handling, { ...failed, code });
+  // Loaded only now, so that the start does not wait for the index of phrases.
+  const { replyToToolLine, replyToPhrase } = await import("./phrase.ts");
+  const byPhrase = () => replyToPhrase(handling, failed);
+  if (code === null) {
+    if (!isRefusal(parsed) && hasStopWords(parsed, input)) return byPhrase();
+    return replyByNames(handling, { ...failed, code: "bad-argument" });
+  }
+  // “stop argo from syncing” is a phrase, although `stop` does not work on a namespace called argocd.
+  const isVerbAndName = input.text.trim().split(/ +/).length <= 2;
+  const refused = async (said: Refusal) => (isVerbAndName ? null : await byPhrase()) ?? failed.refused(said);
+  const byNames = () => replyByNames(handling, { ...failed, code, refused });
+  const [first, second] = isQuestion(input.text) ? [byPhrase, byNames] : [byNames, byPhrase];
+  return (await replyToToolLine(handling, failed)) ?? (await first()) ?? (await second());
+}
+
+const aboutWords =
+  /^(?:no-such-.*|missing-argument|bad-argument|unknown-flag|too-many-words|wrong-kind|unclosed-quote)$/;
+
+const stopWordPattern =
+  /^(?:for|of|in|on|about|from|with|the|my|this|last|today|now|please|pls|firing|log|logs|trail)(?: |$)| (?:the|please|pls|alerts?|in|logs)(?: |$)|\?$/i;
+
+/** Such a line is valid, and would not do what it says. */
+export const wouldBeMisread = (parsed: Parsed, input: CommandInput): boolean =>
+  looksInexact(parsed) || hasStopWords(parsed, input);
+
+/** `alerts for checkout` would look for the word “for”. */
+function hasStopWords({ action, typed }: Parsed, { text }: CommandInput): boolean {
+  if (action.kind !== "read" && action.name !== "silence") return false;
+  for (const key in typed) {
+    const place = action.params[key]?.place;
+    if ((place === "rest" || place === "word") && stopWordPattern.test(typed[key] ?? ""))
+      return !/["'“‘`={(]/.test(text);
+  }
+  return false;
+}

@@ -1,0 +1,64 @@
+// Runs a verb about the bot's own requests, such as `cancel`: asks the policy, shows its form if it has one, and runs it once.
+
+import { decidePolicy } from "../approvals/policy/policy.ts";
+import type { Reply } from "../core/ports/surface.ts";
+import { isRefusal, type Refusal, refuse } from "../core/refusal.ts";
+import type { OwnForm } from "../core/verbs/action.ts";
+import { deniedCommand } from "./handle-read.ts";
+import type { CommandDeps, ResolvedCommand } from "./handling.ts";
+import { isFirst } from "./once.ts";
+import { commandText } from "./parse/command-text.ts";
+import { pickPorts } from "./plan/prepare.ts";
+import { questionOfImmediate } from "./plan/question.ts";
+import { recordedRefusal } from "./refused.ts";
+
+export async function runImmediate(handling: CommandDeps, understood: ResolvedCommand): Promise<Reply> {
+  const { deps } = handling;
+  const { invoked, commandContext, person, ports, parsed, input } = understood;
+  const { action } = invoked;
+  const where = { userId: person.account.userId, person, input };
+  const question = await questionOfImmediate(deps, invoked, { person, now: commandContext.requestedAt, dryRun: false });
+  if (isRefusal(question)) return recordedRefusal(handling, parsed, where, question);
+  const decision = decidePolicy(deps.policy(), question);
+  if (decision.kind === "deny")
+    return recordedRefusal(handling, parsed, where, deniedCommand(handling, understood, decision));
+  if (action.typedOnly === true && input.origin.surface === "button") {
+    const typed = commandText(action, invoked.invocation.args);
+    const pressed = refuse("forged-vote", "A button can't give anybody access.", `Type \`/ops ${typed}\``);
+    return recordedRefusal(handling, parsed, where, pressed);
+  }
+  const asks = await formOf(understood);
+  if (isRefusal(asks))
+    return (await understood.otherReading?.(asks.code)) ?? recordedRefusal(handling, parsed, where, asks);
+  if (asks !== null) return { kind: "form", form: { verb: action.name, ...asks } };
+  const { deliveryKey } = input.origin;
+  // Marked outside the effect, which has its own transactions. After a crash in between, nothing was done or reported.
+  if (!(await deps.store.transact((tx) => isFirst(tx, deliveryKey, deps.clock)))) return { kind: "nothing" };
+  const done = await action.run?.(pickPorts(ports, action.needs), invoked.args, commandContext);
+  if (done === undefined) throw new Error(`${action.name} does nothing`);
+  // The one verb here that takes the name of a workload. It is only offered: this delivery has run.
+  const meant =
+    isRefusal(done) && action.name === "incident service" ? await understood.otherReading?.(done.code) : null;
+  if (meant) return meant;
+  // A form stays open for its answer, and whoever types in a thread does not see the channel.
+  const seesChannel = input.origin.surface !== "form" && input.origin.threadTs === null;
+  if (!isRefusal(done) && done.repeats === commandContext.channelId && seesChannel)
+    return { kind: "nothing", isAnnounced: true };
+  return isRefusal(done)
+    ? ((await understood.otherReading?.(done.code)) ?? recordedRefusal(handling, parsed, where, done))
+    : { kind: "message", message: done, audience: "asker" };
+}
+
+/** The form that a verb asks for first; null where it has none, or where this is what came out of it. */
+async function formOf({ ports, invoked, commandContext, input }: ResolvedCommand): Promise<OwnForm | Refusal | null> {
+  const { action, args, invocation } = invoked;
+  if (action.form === undefined) return null;
+  const typed = Object.keys(invocation.args).filter((key) => action.params[key]?.place === "field");
+  if (typed.length === 0) return action.form(pickPorts(ports, action.needs), args, commandContext);
+  if (input.origin.surface === "form") return null;
+  return refuse(
+    "not-confirmed",
+    `${action.name} must be confirmed in its own form.`,
+    `Example: \`/ops ${action.examples[0]}\``,
+  );
+}

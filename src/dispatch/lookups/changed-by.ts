@@ -1,0 +1,74 @@
+// Looks up who changed an object in the last hour, from what the watches saw and the bot's own requests.
+
+import { fieldManager, fullName, type ObjectRef } from "../../core/kube/kube.ts";
+import type { RecentChange } from "../../core/ports/recent-changes.ts";
+import { formatRequester } from "../../core/records/agent.ts";
+import type { LookupLine, ReadRights } from "../../core/records/request-context.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { visible } from "../../core/text/visible.ts";
+import { hourMs, minuteMs } from "../../core/time/duration.ts";
+import type { Deps } from "../deps.ts";
+import { listing } from "./readers.ts";
+
+export const changesRights = (object: ObjectRef): ReadRights => ({
+  verb: "changes",
+  target: { kind: "object", object },
+  access: [listing(object.kind, object.namespace)],
+});
+
+const maxNamed = 3;
+
+/** The caller checks `changesRights`. Throws where the watches can't tell. */
+export async function changedByLine(deps: Deps, object: ObjectRef): Promise<LookupLine> {
+  const now = deps.clock.now();
+  const since = now - hourMs;
+  const about = [{ kind: object.kind.kind, namespace: object.namespace ?? "", name: object.name }];
+  const seen = await deps.clusters.get(object.cluster)?.changes({ since, namespace: object.namespace, about });
+  if (seen === undefined || isRefusal(seen)) throw new Error(`the changes of ${object.cluster} are not known`);
+  const { gaplessSince, asOf, droppedUntil, unwatched } = seen;
+  if (gaplessSince === null || now - (asOf ?? 0) > minuteMs || unwatched.includes(object.kind.resource))
+    throw new Error(`the watches of ${object.cluster} are not current`);
+  const changes = seen.changes.filter(({ what }) => what !== "ready" && what !== "not-ready");
+  const seenSince = Math.max(gaplessSince, droppedUntil ?? 0);
+  // In small print Slack sets a time apart from the words around it, so a phone would break the line twice.
+  const minutesSince = (at: number): string => `${Math.max(1, Math.round((now - at) / minuteMs))} min`;
+  if (changes.length === 0) {
+    const text =
+      seenSince > since ? [`No change seen for ${minutesSince(seenSince)}; earlier ones may be missing.`] : null;
+    return { text: text ?? ["Nobody changed it in the last hour."], isWarning: false };
+  }
+  const writers = await writersOf(deps, object, changes);
+  const names = [...Map.groupBy(changes, writers)].map(
+    ([name, [newest]]): string => `${name} (${minutesSince(newest?.at ?? now)} ago)`,
+  );
+  const named = names.slice(0, maxNamed).join(", ");
+  const more = names.length > maxNamed ? ` and ${names.length - maxNamed} more` : "";
+  return { text: [`Changed in the last hour by ${named}${more}.`], isWarning: false };
+}
+
+/** A write begins a moment after its request does, and clocks differ. */
+const aroundMs = 5_000;
+
+/** The store is read only if the bot made one of the changes. A private request and its requester are not named. */
+async function writersOf(
+  { store }: Deps,
+  object: ObjectRef,
+  changes: readonly RecentChange[],
+): Promise<(change: RecentChange) => string> {
+  const isOurs = ({ request, by }: RecentChange): boolean => request !== null || by === fieldManager;
+  const requests = changes.some(isOurs) ? await store.requests.list({ object: fullName(object), limit: 10 }) : [];
+  const inIncidents = requests.filter(({ incident }) => incident !== undefined).map(({ id }) => id);
+  const hidden = inIncidents.length === 0 ? null : await store.incidents.ofPrivate(inIncidents);
+  return (change) => {
+    if (!isOurs(change)) return change.by === null ? "an unknown writer" : visible(change.by);
+    const request = requests.find(({ id, execution, endedAt }) =>
+      change.request === null
+        ? execution !== null &&
+          change.at > execution.startedAt - aroundMs &&
+          change.at < (endedAt ?? change.at) + aroundMs
+        : change.request === id,
+    );
+    if (request === undefined || hidden?.has(request.id) === true) return "the bot";
+    return `${visible(formatRequester(request.requester))} with ${request.id}`;
+  };
+}

@@ -1,0 +1,54 @@
+// Remembers the causes for which the bot's diagnoses offered a change. A button carries only the command, which anybody
+// with the bot's token can forge, so the finding on a card never comes from the button.
+
+import type { Message } from "../../core/messages/message.ts";
+import type { Person } from "../../core/person.ts";
+import type { Store } from "../../core/ports/store.ts";
+import type { DiagnosedCause, NamedObject } from "../../core/records/diagnosed-cause.ts";
+import { minuteMs } from "../../core/time/duration.ts";
+import type { Deps } from "../deps.ts";
+
+export interface Diagnosed {
+  readonly cause: DiagnosedCause;
+  readonly symptoms: readonly string[];
+  readonly at: number;
+  /** The person with whose rights it was found. */
+  readonly by: Person;
+  /** The diagnosis did not offer the requested command. */
+  readonly isBackground?: true;
+}
+
+/** After this the target is diagnosed again. */
+const maxAgeMs = 10 * minuteMs;
+const maxEntries = 500;
+
+/** By command, and by the object that the command changes. Another replica, or the next start, diagnoses again. */
+const remembered = new WeakMap<Store, Map<string, Diagnosed>>();
+
+type Remembering = Pick<Deps, "store" | "clock" | "verbs">;
+
+export const keyOfObject = ({ cluster, kind, namespace, name }: NamedObject): string =>
+  `${cluster}:${namespace}/${kind}/${name}`;
+
+export function rememberDiagnosis({ store, clock, verbs }: Remembering, by: Person, { gist }: Message): void {
+  if (gist?.causes === undefined) return;
+  const known = remembered.get(store) ?? new Map<string, Diagnosed>();
+  remembered.set(store, known);
+  // The likeliest cause comes last, so that it wins where two offer the same.
+  for (const cause of gist.causes.toReversed()) {
+    const changes = cause.offers.filter(({ verb }) => verbs.get(verb)?.kind === "change");
+    for (const key of changes.flatMap(({ command, on }) => [command, keyOfObject(on)])) {
+      known.delete(key);
+      known.set(key, { cause, symptoms: gist.symptoms, at: clock.now(), by });
+    }
+  }
+  for (const oldest of known.keys()) {
+    if (known.size <= maxEntries) return;
+    known.delete(oldest);
+  }
+}
+
+export function recallDiagnoses({ store, clock }: Remembering, keys: readonly string[]): readonly Diagnosed[] {
+  const found = keys.flatMap((key) => remembered.get(store)?.get(key) ?? []);
+  return found.filter(({ at }) => Math.abs(clock.now() - at) < maxAgeMs);
+}

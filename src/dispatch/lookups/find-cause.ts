@@ -1,0 +1,84 @@
+// Finds the cause behind a change that a button or an incident led to: a remembered one, or by a new diagnosis.
+
+import { exactName, type ObjectRef } from "../../core/kube/kube.ts";
+import type { DiagnosedCause } from "../../core/records/diagnosed-cause.ts";
+import { serviceText } from "../../core/records/incident.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import { checkEverAllowed } from "../decide/ever-allowed.ts";
+import { readAs } from "../handle-read.ts";
+import type { CommandDeps, ResolvedCommand } from "../handling.ts";
+import { invoke } from "../parse/invoke.ts";
+import { parse } from "../parse/parse.ts";
+import { type Diagnosed, keyOfObject, recallDiagnoses } from "./diagnoses.ts";
+
+/**
+ * Outside an incident, only a cause for which this very command was offered. A command that was typed there has no
+ * finding, and costs nothing here.
+ */
+export async function findCause(handling: CommandDeps, understood: ResolvedCommand): Promise<Diagnosed | null> {
+  const { input, invoked, commandContext } = understood;
+  const { incident, isPressed = false } = commandContext;
+  // A button may have opened a form for what its command lacked.
+  if (!isPressed && incident === undefined && input.origin.surface !== "form") return null;
+  const [object] = Object.values(invoked.targets).flatMap((one) => (one.kind === "object" ? [one.object] : []));
+  const key = object === undefined ? "" : keyOf(object);
+  const offersIt = ({ cause }: Diagnosed): boolean =>
+    cause.offers.some((offer) => isOffered(handling, understood, { offer, key }));
+  const recalled = recallDiagnoses(handling.deps, [input.text, key]);
+  const service = incident?.service ?? null;
+  const named = service?.name == null ? null : serviceText(service);
+  const isOfService = named === null || (service?.name === object?.name && service?.namespace === object?.namespace);
+  let found = recalled;
+  if (!recalled.some(offersIt) && !(incident !== undefined && isOfService && recalled.length > 0)) {
+    const isWorthIt = object !== undefined && (isPressed || incident !== undefined) && !isWell(handling, object);
+    const target = named ?? (isWorthIt ? exactName(object) : null);
+    found = target === null ? [] : await diagnose(handling, understood, target);
+  }
+  const own = found.find(offersIt);
+  if (own !== undefined || incident === undefined) return own ?? null;
+  const likeliest = found.find(({ cause }) => !cause.isRisk);
+  return likeliest === undefined ? null : { ...likeliest, isBackground: true };
+}
+
+/** The same verb, object and arguments. Only what the offer had to leave open may be added. */
+function isOffered(
+  { deps }: CommandDeps,
+  { input, parsed }: ResolvedCommand,
+  { offer, key }: { readonly offer: DiagnosedCause["offers"][number]; readonly key: string },
+): boolean {
+  if (offer.command === input.text) return true;
+  const offered = parse(escapedText(offer.command), deps.verbs);
+  if (isRefusal(offered) || offered.action.name !== parsed.action.name) return false;
+  if (key === "" ? offered.cluster !== parsed.cluster : keyOfObject(offer.on) !== key) return false;
+  return Object.entries(parsed.action.params).every(([name, { target, optional }]) => {
+    const value = offered.typed[name];
+    return (target !== undefined && key !== "") || value === parsed.typed[name] || (value === undefined && !optional);
+  });
+}
+
+const keyOf = ({ cluster, kind, namespace, name }: ObjectRef): string =>
+  keyOfObject({ cluster, kind: kind.kind, namespace: namespace ?? "", name });
+
+/** Most buttons don't come from a diagnosis, and a new one takes some twenty calls. */
+function isWell({ deps }: CommandDeps, object: ObjectRef): boolean {
+  const overview = deps.clusters.get(object.cluster)?.overview({ kind: "workload", object });
+  return overview?.workloads[0]?.health === "healthy" && overview.troubled.length === 0;
+}
+
+/** As if the requester had typed `diagnose`. The likeliest cause comes first. */
+async function diagnose(
+  handling: CommandDeps,
+  { person, commandContext, context }: ResolvedCommand,
+  target: string,
+): Promise<readonly Diagnosed[]> {
+  const { deps } = handling;
+  const parsed = parse(escapedText(`diagnose ${target}`), deps.verbs);
+  if (isRefusal(parsed) || checkEverAllowed(deps, parsed.action, person) !== null) return [];
+  const ports = handling.portsFor(person, parsed.action);
+  const invoked = await invoke(ports.clusters, parsed, context);
+  const answer = isRefusal(invoked) ? invoked : await readAs(handling, { person, ports, invoked, commandContext });
+  if (isRefusal(answer)) return [];
+  const { causes = [], symptoms = [] } = answer.gist ?? {};
+  return causes.map((cause) => ({ cause, symptoms, at: deps.clock.now(), by: person }));
+}

@@ -1,0 +1,66 @@
+// Turns a diagnosed cause into a finding with the rights that its readers need, and words it for an audience.
+
+import type { Access } from "../../core/kube/access.ts";
+import type { NamedObject } from "../../core/records/diagnosed-cause.ts";
+import type { Guarded, ReadRights, StoredFinding } from "../../core/records/request-context.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import type { Deps } from "../deps.ts";
+import type { Diagnosed } from "./diagnoses.ts";
+import { type Audience, listing, mayAccess, pods, signalServersOf } from "./readers.ts";
+
+type Finding = Omit<StoredFinding, "onCard">;
+
+export async function findingOf(deps: Deps, { cause, symptoms, at, by, isBackground }: Diagnosed): Promise<Finding> {
+  const signalServers = signalServersOf(deps, by);
+  const rights = await Promise.all(cause.about.map((named) => rightsFor(deps, { by, cause }, named)));
+  const needs = cause.usesSignals ? rights.map((one) => ({ ...one, signalServers })) : rights;
+  const withoutLogs = needs.map((one) => ({ ...one, access: one.access.filter((it) => it.subresource !== "log") }));
+  const guarded = (says: string, needs: readonly ReadRights[]): Guarded => ({ says: oneLine(says, 300), needs });
+  const ofSignals = rights.map((one) => ({ ...one, access: [], signalServers }));
+  return {
+    at,
+    ...(isBackground && { isBackground }),
+    wordings: [
+      guarded(cause.says, needs),
+      ...(cause.withoutLog === null ? [] : [guarded(cause.withoutLog, withoutLogs)]),
+    ],
+    impact: symptoms[0] === undefined || symptoms[0] === cause.says ? null : guarded(symptoms[0], ofSignals),
+  };
+}
+
+/** A finding quotes its objects, their pods, events and logs, but only as far as the one who found it may read them. */
+async function rightsFor(
+  deps: Deps,
+  { by, cause }: Pick<Diagnosed, "by" | "cause">,
+  named: NamedObject,
+): Promise<ReadRights> {
+  const { cluster, name } = named;
+  const namespace = named.namespace || null;
+  const kind = name === "" ? undefined : await deps.clusters.get(cluster)?.kindOf(named.kind);
+  const isKnown = kind !== undefined && !isRefusal(kind);
+  const around: Target = namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };
+  const info = deps.clusters.get(cluster)?.info;
+  const target: Target =
+    isKnown && info ? { kind: "object", object: { cluster: info.name, kind, namespace, name, uid: "" } } : around;
+  const quoted: readonly Access[] = [
+    ...(isKnown ? [{ ...listing(kind, namespace), verb: "get" }] : []),
+    listing(pods, namespace),
+    listing({ group: "", resource: "events" }, namespace),
+    { ...listing(pods, namespace), verb: "get", subresource: "log" },
+  ];
+  // Their right to read a log may have ended since.
+  const isQuoted = ({ subresource }: Access): boolean => subresource === "log" && cause.withoutLog !== null;
+  const held = await Promise.all(quoted.map(async (one) => isQuoted(one) || mayAccess(deps, by, cluster, one)));
+  return { verb: "diagnose", target, access: quoted.filter((_, index) => held[index]) };
+}
+
+/** The fullest wording that the audience may read, with the impact if they may read that. Null if there is none. */
+export async function findingFor({ wordings, impact }: Finding, audience: Audience): Promise<string | null> {
+  const readable = async (one: Guarded | null): Promise<string | null> =>
+    one !== null && (await Promise.all(one.needs.map(audience))).every(Boolean) ? one.says : null;
+  const [ofImpact = null, ...said] = await Promise.all([impact, ...wordings].map(readable));
+  const says = said.find((one) => one !== null) ?? null;
+  return says === null || ofImpact === null ? says : `${says.replace(/\.$/, "")}. ${ofImpact}`;
+}

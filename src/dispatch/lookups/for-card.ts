@@ -1,0 +1,96 @@
+// Gathers the context of a new request for its card. The request waits a moment for it; what comes later is added then.
+
+import { within } from "../../core/async/within.ts";
+import { channelOf, type Incident, isOngoing } from "../../core/records/incident.ts";
+import type { Request } from "../../core/records/request.ts";
+import type { IncidentBrief, RequestContext } from "../../core/records/request-context.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import type { Deps } from "../deps.ts";
+import { privateIncidentOf } from "../privacy/of-request.ts";
+import { refreshCard } from "../request/refresh-card.ts";
+import type { Diagnosed } from "./diagnoses.ts";
+import { findingFor, findingOf } from "./finding.ts";
+import { lookUp, subjectsOf } from "./look-up.ts";
+import { cardAudience } from "./readers.ts";
+
+/** Caches answer well within this, so that most cards are posted complete. */
+const waitMs = 250;
+
+export type FindCause = () => Promise<Diagnosed | null>;
+
+export interface CardContext {
+  /** To store with the request, unless it is private. */
+  readonly known: Pick<Request, "context">;
+  /** Call this once the request is stored. It returns at once. */
+  addRestLater(): void;
+}
+
+export function briefOf(incident: Incident | null | undefined): IncidentBrief | undefined {
+  if (!incident || incident.isPrivate || !isOngoing(incident)) return undefined;
+  return { id: incident.id, severity: incident.severity, title: incident.title, channelId: channelOf(incident) };
+}
+
+export async function cardContext(
+  deps: Deps,
+  request: Request,
+  asked: { readonly commandContext: CommandContext; readonly findCause?: FindCause },
+): Promise<CardContext> {
+  const { incident } = asked.commandContext;
+  const brief = briefOf(incident);
+  const base: RequestContext = brief ? { incident: brief } : {};
+  // Approvers outside a private incident get copies of its cards.
+  const isLookedUp = request.requirement !== null && incident?.isPrivate !== true;
+  const gathered = isLookedUp ? gather(deps, request, asked.findCause) : null;
+  const early = gathered === null ? {} : await within(deps.clock, waitMs, gathered, () => null);
+  const context = { ...base, ...early };
+  return {
+    known: Object.keys(context).length === 0 ? {} : { context },
+    addRestLater() {
+      if (early === null) void gathered?.then((rest) => addContext(deps, request, rest)).catch(failed(deps, undefined));
+    },
+  };
+}
+
+function failed<T>({ log }: Deps, instead: T): (error: unknown) => T {
+  return (error) => {
+    log.info("a card lacks some of its context", { why: errorMessage(error) });
+    return instead;
+  };
+}
+
+/** Never throws. */
+async function gather(deps: Deps, request: Request, findCause?: FindCause): Promise<RequestContext> {
+  let readers: ReturnType<typeof cardAudience> | undefined;
+  const audience: Awaited<typeof readers> = async (rights) => {
+    readers ??= cardAudience(deps, request);
+    return (await readers)(rights);
+  };
+  const lookups = async (): Promise<RequestContext> => {
+    const subjects = subjectsOf(request.plan);
+    return subjects ? { lookups: { ...(await lookUp(deps, subjects, audience)), version: request.version } } : {};
+  };
+  const finding = async (): Promise<RequestContext> => {
+    const diagnosed = (await findCause?.()) ?? null;
+    if (diagnosed === null) return {};
+    const found = await findingOf(deps, diagnosed);
+    return { finding: { ...found, onCard: await findingFor(found, audience).catch(failed(deps, null)) } };
+  };
+  const parts = await Promise.all([lookups(), finding()].map((part) => part.catch(failed(deps, {}))));
+  return Object.assign({}, ...parts);
+}
+
+/** If the process dies before this, the card stays without it. The form looks up by itself. */
+async function addContext(deps: Deps, { id }: Request, rest: RequestContext): Promise<void> {
+  if (Object.keys(rest).length === 0) return;
+  const next = await deps.store.transact(async (tx) => {
+    const now = await tx.requests.get(id);
+    if (now === null || (now.state !== "planned" && now.state !== "pending")) return null;
+    if ((await privateIncidentOf(tx, now)) !== null) return null;
+    const added = { ...now, revision: now.revision + 1, context: { ...now.context, ...rest } };
+    return (await tx.requests.replace(added, now.revision)) ? added : null;
+  });
+  if (next === null) return;
+  await refreshCard(deps, next, null);
+  deps.nudge();
+}

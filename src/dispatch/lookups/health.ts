@@ -1,0 +1,101 @@
+// Looks up in the watch caches how a workload is doing, and where else an image runs.
+
+import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
+import type { Overview, WorkloadHealth, WorkloadRow } from "../../core/ports/clusters.ts";
+import type { LookupLine, ReadRights } from "../../core/records/request-context.ts";
+import { counted } from "../../core/text/plural.ts";
+import { visible } from "../../core/text/visible.ts";
+import { shortImage } from "../../kubernetes/images.ts";
+import type { Deps } from "../deps.ts";
+import { type Audience, listing, pods } from "./readers.ts";
+
+export const statusRights = (object: ObjectRef): ReadRights => ({
+  verb: "status",
+  target: { kind: "object", object },
+  access: [listing(object.kind, object.namespace), listing(pods, object.namespace)],
+});
+
+const healthLabels: Readonly<Record<WorkloadHealth, string>> = {
+  healthy: "healthy",
+  progressing: "rolling out",
+  degraded: "degraded",
+  stuck: "stuck",
+  paused: "paused",
+  "scaled-to-zero": "scaled to 0",
+};
+
+/** Throws where the cache is cold or its watch is broken: old rows must not pass for the present. */
+function overviewOf({ clusters }: Deps, object: ObjectRef): Overview {
+  const overview = clusters.get(object.cluster)?.overview({ kind: "workload", object });
+  if (overview?.live !== true) throw new Error(`the cache of ${object.cluster} is not current`);
+  return overview;
+}
+
+/** The caller checks `statusRights`. A Rollout has no row in the cache, so only its pods are counted. */
+export function healthLine(deps: Deps, object: ObjectRef): LookupLine {
+  const { workloads, pods: counts, troubled } = overviewOf(deps, object);
+  const [row] = workloads;
+  const [ready, wanted] = row === undefined ? [counts.ready, counts.total] : [row.ready, row.desired];
+  const reasons = [...Map.groupBy(troubled, ({ reason }) => reason)].slice(0, 2);
+  const troubles = reasons.map(([reason, all]) => `${all.length} in ${visible(reason)}`);
+  const state = row === undefined || (troubles.length > 0 && row.health !== "stuck") ? [] : [healthLabels[row.health]];
+  // A rollout runs more pods than are wanted, and "3 of 4" would not add up with them.
+  const hasExtra = troubles.length > 0 && ready + troubled.length > wanted;
+  const readyPods = hasExtra ? `${counted(ready, "pod")} ready` : `${ready} of ${counted(wanted, "pod")} ready`;
+  const pods = row?.health === "scaled-to-zero" && !hasExtra ? [] : [readyPods];
+  const isWell =
+    troubles.length === 0 && (row === undefined ? wanted > 0 && ready === wanted : row.health === "healthy");
+  return {
+    text: [`${[...state, ...pods, ...troubles].join(", ")}${hasExtra ? ` (${wanted} wanted)` : ""}.`],
+    isWarning: !isWell,
+  };
+}
+
+export interface NewImage {
+  readonly image: string;
+  /** The workload that gets it. */
+  readonly object: ObjectRef;
+  /** Its pods that had the new template and were ready when the plan was made. */
+  readonly readyPods: number;
+  readonly isRollback: boolean;
+}
+
+/** Each one costs access reviews. */
+const maxCandidates = 4;
+
+/**
+ * Names a workload that runs the image, one in trouble before a healthy one. One that the audience may not read counts as
+ * none, in the same words.
+ */
+export async function imageLine(
+  deps: Deps,
+  audience: Audience,
+  { image, object, readyPods, isRollback, except }: NewImage & { readonly except: readonly ObjectRef[] },
+): Promise<LookupLine> {
+  const overviews = deps.clusters.all().map(({ name }) => deps.clusters.get(name)?.overview({ kind: "cluster" }));
+  const own = new Set(except.map(fullName));
+  const running = overviews
+    .flatMap((overview) => (overview?.live === true ? overview.workloads : []))
+    .filter((row) => row.desired > 0 && row.images.includes(image) && !own.has(fullName(row.object)));
+  const others = running.filter((row) => !isHealthy(row)).slice(0, maxCandidates / 2);
+  const candidates = [...others, ...running.filter(isHealthy)].slice(0, maxCandidates);
+  const allowed = await Promise.all(candidates.map((row) => audience(statusRights(row.object))));
+  const shown = candidates.filter((_, index) => allowed[index]);
+  const [well, unwell] = [shown.find(isHealthy), shown.find((row) => !isHealthy(row))];
+  const name = visible(shortImage(image));
+  const past = readyPods > 0 ? `already runs here in ${counted(readyPods, "ready pod")}` : "ran here before";
+  const isKnownHere = (readyPods > 0 || isRollback) && (await audience(statusRights(object)));
+  const places = [
+    ...(unwell === undefined ? [] : [`is ${healthLabels[unwell.health]} in ${placeOf(unwell)}`]),
+    ...(well === undefined ? [] : [`runs healthily in ${placeOf(well)}`]),
+    ...(isKnownHere && well === undefined ? [past] : []),
+  ];
+  if (places.length > 0) return { text: [`${name} ${places.join(", and ")}.`], isWarning: unwell !== undefined };
+  const isWhole = overviews.every((overview) => overview?.live === true);
+  const gap = isWhole ? "" : ", but not every cluster answers";
+  return { text: [`${name} is not seen running elsewhere${gap}.`], isWarning: !isWhole };
+}
+
+const isHealthy = ({ health }: WorkloadRow): boolean => health === "healthy";
+
+const placeOf = ({ object }: WorkloadRow): string => `${object.namespace}/${object.name} on ${object.cluster}`;

@@ -1,0 +1,103 @@
+// Looks up what an approver would: the health of a plan's targets, who changed them, and where its new images run.
+
+import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { objectChanges, type Plan } from "../../core/records/plan.ts";
+import type { LookupLine, Lookups, ReadRights } from "../../core/records/request-context.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
+import { counted } from "../../core/text/plural.ts";
+import { imagesIn } from "../../kubernetes/images-in.ts";
+import type { Deps } from "../deps.ts";
+import { changedByLine, changesRights } from "./changed-by.ts";
+import { healthLine, imageLine, type NewImage, statusRights } from "./health.ts";
+import type { Audience } from "./readers.ts";
+
+const workloadKinds = ["apps/Deployment", "apps/StatefulSet", "apps/DaemonSet", "argoproj.io/Rollout"];
+/** The other kinds whose changes are watched. Who changes a Secret is not for a card. */
+const watchedKinds = ["/ConfigMap", "/Node"];
+const isAmong = (kinds: readonly string[], { kind }: ObjectRef): boolean =>
+  kinds.includes(`${kind.group}/${kind.kind}`);
+
+/** More don't fit a phone. */
+const maxTargets = 2;
+const maxImages = 2;
+
+export interface Subjects {
+  readonly targets: readonly ObjectRef[];
+  readonly images: readonly NewImage[];
+  /** The title does not say which object a line is about. */
+  readonly isOneOfMany: boolean;
+}
+
+/** null where there is nothing to look up. Makes no call. */
+export function subjectsOf(plan: Plan): Subjects | null {
+  const changes = plan.changes.flatMap((one) => (one.kind === "release" ? one.objects : objectChanges([one])));
+  const existing = [...changes.filter(({ operation }) => operation !== "create"), ...(plan.typedObjects ?? [])];
+  const objects = [...new Map(existing.map(({ object }) => [fullName(object), object])).values()];
+  const workloads = objects.filter((object) => isAmong(workloadKinds, object));
+  const targets = workloads.length > 0 ? workloads : objects.filter((object) => isAmong(watchedKinds, object));
+  const isRollback = /(?:^| )(?:rollback|undo)$/.test(plan.verb);
+  const brought = changes
+    .filter(({ object }) => isAmong(workloadKinds, object))
+    .flatMap((change) =>
+      newImages(change).map((image) => ({
+        image,
+        object: change.object,
+        readyPods: change.pods?.staying ?? 0,
+        isRollback,
+      })),
+    );
+  const images = [...new Map(brought.map((one) => [one.image, one])).values()];
+  if (targets.length + images.length === 0) return null;
+  return { targets, images, isOneOfMany: changes.length > 1 || objects.length > 1 };
+}
+
+function newImages({ before, after }: PreviewedChange): readonly string[] {
+  const of = (object: typeof before): readonly string[] =>
+    object === null ? [] : imagesIn(object).map((one) => one.slice(one.indexOf("=") + 1));
+  const had = of(before);
+  return of(after).filter((image) => !had.includes(image));
+}
+
+/** Never throws: a lookup that fails becomes a line that says so. */
+export async function lookUp(deps: Deps, subjects: Subjects, audience: Audience): Promise<Lookups> {
+  const { targets, images, isOneOfMany } = subjects;
+  const at = deps.clock.now();
+  const tried = (what: string, line: Promise<LookupLine | null>): Promise<LookupLine | null> =>
+    line.catch((error: unknown) => {
+      deps.log.debug("a lookup for approvers failed", { what, why: errorMessage(error) });
+      return { text: [`${what} could not be looked up.`], isWarning: true };
+    });
+  const ifAllowed = async (rights: ReadRights, look: () => LookupLine | Promise<LookupLine>) =>
+    (await audience(rights)) ? look() : null;
+  const ofTargets = targets.slice(0, maxTargets).flatMap((object) => {
+    const health = async (): Promise<LookupLine> => prefixed("Health: ", healthLine(deps, object));
+    const lines = [
+      ...(isAmong(workloadKinds, object) ? [tried("Health", ifAllowed(statusRights(object), health))] : []),
+      tried(
+        "Recent changes",
+        ifAllowed(changesRights(object), () => changedByLine(deps, object)),
+      ),
+    ];
+    return lines.map(async (pending) => {
+      const line = await pending;
+      return line !== null && isOneOfMany ? prefixed(`${object.name} · `, line) : line;
+    });
+  });
+  const ofImages = images
+    .slice(0, maxImages)
+    .map((image) => tried("Where the image runs", imageLine(deps, audience, { ...image, except: targets })));
+  const found = await Promise.all([...ofTargets, ...ofImages]);
+  const lines = found.filter((line) => line !== null);
+  return { at, lines: [...lines, ...leftOut(subjects)], isPartial: lines.length < found.length };
+}
+
+const prefixed = (prefix: string, line: LookupLine): LookupLine => ({ ...line, text: [prefix, ...line.text] });
+
+function leftOut({ targets, images }: Subjects): readonly LookupLine[] {
+  const more = [
+    ...(targets.length > maxTargets ? [counted(targets.length - maxTargets, "more object")] : []),
+    ...(images.length > maxImages ? [counted(images.length - maxImages, "more image")] : []),
+  ];
+  return more.length === 0 ? [] : [{ text: [`Not looked up: ${more.join(" and ")}.`], isWarning: false }];
+}

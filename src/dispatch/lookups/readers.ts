@@ -1,0 +1,113 @@
+// Finds who reads a request's card, and whether all of them may read a fact, by the policy and in the cluster.
+
+import { asGet } from "../../approvals/policy/implied.ts";
+import type { Access } from "../../core/kube/access.ts";
+import { type Kind, resourceName } from "../../core/kube/kube.ts";
+import type { Person } from "../../core/person.ts";
+import type { Store } from "../../core/ports/store.ts";
+import type { Request } from "../../core/records/request.ts";
+import type { ReadRights } from "../../core/records/request-context.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
+import { clusterIn } from "../../core/verbs/params.ts";
+import { placesOf } from "../../kubernetes/live/places.ts";
+import { candidatesOf } from "../decide/eligibility.ts";
+import { deniedRead } from "../decide/readable-clusters.ts";
+import { readableSystems } from "../decide/readable-systems.ts";
+import type { Deps } from "../deps.ts";
+import { mayRead } from "../names/may-read.ts";
+import { exactTarget } from "../parse/invoke.ts";
+
+/** Resolves to whether everybody who will see the fact may read it. Throws where a cluster does not say. */
+export type Audience = (rights: ReadRights) => Promise<boolean>;
+
+export const listing = ({ group, resource }: Pick<Kind, "group" | "resource">, namespace: string | null): Access => ({
+  verb: "list",
+  group,
+  resource,
+  namespace,
+});
+
+export const pods = { group: "", resource: "pods" } as const;
+
+/** Each reader costs access reviews. A card with more readers leaves the facts to the form. */
+const maxReaders = 30;
+
+/** The members of the card's channel, and everybody who may vote: a copy of the card can reach them elsewhere. */
+export async function cardAudience(deps: Deps, request: Request): Promise<Audience> {
+  const readers = await cardReaders(deps, request);
+  return readers === null ? async () => false : audienceOf(deps, readers);
+}
+
+export function audienceOf(deps: Deps, readers: readonly Person[]): Audience {
+  return async (rights) => {
+    if (!readers.every((reader) => policyAllows(deps, reader, rights))) return false;
+    const cluster = clusterIn(rights.target) ?? "";
+    const answers = readers.flatMap((reader) => rights.access.map((one) => mayAccess(deps, reader, cluster, one)));
+    return (await Promise.all(answers)).every(Boolean);
+  };
+}
+
+export async function mayAccess(deps: Deps, person: Person, cluster: string, access: Access): Promise<boolean> {
+  const allowed = await deps.clusters.as({ kind: "person", person, role: null }).get(cluster)?.mayRead(access);
+  if (isRefusal(allowed)) throw new Error(allowed.message);
+  return allowed === true;
+}
+
+export function signalServersOf(deps: Deps, person: Person): readonly string[] {
+  return readableSystems(deps, person, { name: "diagnose", kind: "read" })
+    .signals()
+    .map(({ key }) => key);
+}
+
+function policyAllows(deps: Deps, person: Person, { verb, target, access, signalServers = [] }: ReadRights): boolean {
+  if (!mayRead(deps, person, { verb, places: [target] })) return false;
+  const readable = signalServers.length === 0 ? [] : signalServersOf(deps, person);
+  if (!signalServers.every((server) => readable.includes(server))) return false;
+  // These verbs leave out what a rule denies to `get` and `logs`.
+  const places = placesOf(deps.clusters, target);
+  const gets =
+    verb === "status" || target.kind !== "object"
+      ? []
+      : places.flatMap((place) => asGet(place, [resourceName(target.object)]));
+  const logs = access.some(({ subresource }) => subresource === "log")
+    ? [{ verb: "logs", args: { target: exactTarget(target) ?? "" }, places }]
+    : [];
+  return deniedRead(deps, person, [...gets, ...logs]) === null;
+}
+
+/** null where they are too many or not known, or where a guest is among them, who may read nothing. */
+export async function cardReaders(deps: Deps, request: Request): Promise<readonly Person[] | null> {
+  const [members, voters] = await Promise.all([
+    membersOf(deps, request.card.channelId),
+    request.requirement === null ? [] : candidatesOf(deps.people, request, request.requirement),
+  ]);
+  if (members === null || isRefusal(voters)) return null;
+  const userIds = new Set([...members, ...voters.map(({ person }) => person.userId)]);
+  if (userIds.size > maxReaders) return null;
+  const found = await Promise.all([...userIds].map((userId) => deps.people.person(userId)));
+  if (found.some((one) => isRefusal(one) && one.isDeactivated !== true && one.isBot !== true)) return null;
+  return found.flatMap((one) => (isRefusal(one) ? [] : [one]));
+}
+
+const membersMaxAgeMs = minuteMs;
+
+interface KnownMembers {
+  readonly channelId: string;
+  readonly at: number;
+  readonly members: Promise<readonly string[] | null>;
+}
+
+/** One entry is enough: every card that gets facts is in the approvals channel. */
+const knownMembers = new WeakMap<Store, KnownMembers>();
+
+function membersOf({ store, clock, incidentChannels }: Deps, channelId: string): Promise<readonly string[] | null> {
+  const known = knownMembers.get(store);
+  if (known?.channelId === channelId && Math.abs(clock.now() - known.at) < membersMaxAgeMs) return known.members;
+  const members = incidentChannels.members(channelId).then(
+    (found) => (isRefusal(found) ? null : found),
+    () => null,
+  );
+  knownMembers.set(store, { channelId, at: clock.now(), members });
+  return members;
+}

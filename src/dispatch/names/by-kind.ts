@@ -1,0 +1,160 @@
+// The table that says which verb does an intent for each kind of target. The docs' table is made from it.
+
+import type { AnyKind } from "./name.ts";
+
+export interface Way {
+  readonly kinds: readonly AnyKind[];
+  /** The verb that really runs, and that the policy, the card and the audit log see. */
+  readonly verb: string;
+  /** The same intent beyond doubt: with an exact name, a change is requested without a button. */
+  readonly isSame?: true;
+  /** What the verb gets in place of the named thing. */
+  readonly of?: "newest Job" | "CronJob" | "active runs" | "nothing";
+  /** A switch that the verb gets. */
+  readonly adds?: string;
+  /** The way holds only if this parameter was given. */
+  readonly needs?: string;
+  /** Shown with the button. */
+  readonly note?: string;
+}
+
+const workloads = ["workload", "rollout"] as const;
+
+const status: readonly Way[] = [
+  { kinds: [...workloads, "namespace", "cluster"], verb: "status" },
+  { kinds: ["dataset"], verb: "quality" },
+  { kinds: ["job", "cronjob", "node"], verb: "diagnose" },
+  { kinds: ["spark"], verb: "spark status" },
+  { kinds: ["release"], verb: "helm status" },
+  { kinds: ["app"], verb: "apps" },
+  { kinds: ["runbook"], verb: "runbooks" },
+  { kinds: ["resource"], verb: "resource get" },
+  { kinds: ["request", "canary"], verb: "request" },
+  { kinds: ["run"], verb: "runs" },
+  { kinds: ["schedule"], verb: "schedules" },
+];
+
+const logs: readonly Way[] = [
+  { kinds: [...workloads, "job"], verb: "logs" },
+  { kinds: ["cronjob", "dataset"], verb: "logs", of: "newest Job" },
+  { kinds: ["spark"], verb: "spark logs" },
+  { kinds: ["node"], verb: "events" },
+  { kinds: ["runbook"], verb: "runs", of: "nothing" },
+  { kinds: ["run", "schedule"], verb: "runs" },
+  { kinds: ["resource"], verb: "resource get" },
+];
+
+const history: readonly Way[] = [
+  { kinds: workloads, verb: "history" },
+  { kinds: ["dataset"], verb: "quality" },
+  { kinds: ["job", "cronjob"], verb: "events" },
+  { kinds: ["spark"], verb: "spark status" },
+  { kinds: ["release"], verb: "helm history" },
+  { kinds: ["app"], verb: "apps" },
+  { kinds: ["node", "namespace", "cluster"], verb: "changes" },
+  { kinds: ["runbook"], verb: "runs", of: "nothing" },
+  { kinds: ["run", "schedule"], verb: "runs" },
+  { kinds: ["resource"], verb: "resource get" },
+  { kinds: ["request", "canary"], verb: "request" },
+];
+
+const run: readonly Way[] = [
+  { kinds: ["runbook"], verb: "run runbook", isSame: true },
+  { kinds: ["cronjob", "dataset"], verb: "run", isSame: true },
+  { kinds: ["job"], verb: "run", of: "CronJob", note: "A Job runs once. Its CronJob starts a new one." },
+  { kinds: ["spark"], verb: "spark rerun" },
+  { kinds: ["resource"], verb: "resource rerun" },
+];
+
+const rerun = run.map((way): Way => (way.verb.endsWith(" rerun") ? { ...way, isSame: true } : way));
+
+/** For a verb that is only near to the intent of these ways. */
+const inDoubt = (ways: readonly Way[]): readonly Way[] => ways.map(({ isSame: _, ...way }) => way);
+
+const rollback: readonly Way[] = [
+  { kinds: workloads, verb: "rollback", isSame: true },
+  { kinds: ["release"], verb: "helm rollback", isSame: true },
+  { kinds: ["app"], verb: "sync", needs: "to" },
+];
+
+const pause: readonly Way[] = [
+  { kinds: workloads, verb: "pause", note: "It pauses the rollout. The pods keep running." },
+  {
+    kinds: ["cronjob", "dataset"],
+    verb: "pause",
+    isSame: true,
+    note: "It starts no more Jobs. One that runs goes on.",
+  },
+  { kinds: ["spark"], verb: "spark suspend", note: "A running application loses its work, and is kept." },
+  { kinds: ["app"], verb: "suspend", isSame: true },
+  { kinds: ["node"], verb: "cordon", note: "The node takes no new pods. Its pods keep running." },
+];
+
+const resume: readonly Way[] = [
+  { kinds: workloads, verb: "resume" },
+  { kinds: ["cronjob", "dataset"], verb: "resume", isSame: true },
+  { kinds: ["spark"], verb: "spark resume", isSame: true },
+  { kinds: ["app"], verb: "unsuspend", isSame: true },
+  { kinds: ["node"], verb: "uncordon" },
+];
+
+/** Never `scale`, `delete` or `spark kill`, and never without a button. */
+const stop: readonly Way[] = [
+  { kinds: ["rollout"], verb: "abort" },
+  { kinds: ["app"], verb: "sync", adds: "terminate" },
+  ...inDoubt(pause),
+  { kinds: ["runbook"], verb: "stop run", of: "active runs", note: "The run undoes its steps." },
+  { kinds: ["run"], verb: "stop run", note: "The run undoes its steps." },
+  { kinds: ["schedule"], verb: "unschedule" },
+  { kinds: ["canary"], verb: "canary stop" },
+  { kinds: ["request"], verb: "cancel" },
+  { kinds: ["resource"], verb: "resource stop" },
+];
+
+/** The typed verb → its ways. Of two kinds that one object has, the first counts. */
+export const waysByVerb: ReadonlyMap<string, readonly Way[]> = new Map([
+  ["status", status],
+  ["logs", logs],
+  ["history", history],
+  ["restart", [{ kinds: workloads, verb: "restart" }, ...inDoubt(run.filter(({ verb }) => verb !== "run runbook"))]],
+  ["scale", [{ kinds: workloads, verb: "scale" }]],
+  ["rollback", rollback],
+  ["undo", [{ kinds: ["rollout"], verb: "undo" }, ...inDoubt(rollback)]],
+  ["run", run],
+  ["rerun", [...rerun, { kinds: ["rollout"], verb: "retry" }]],
+  ["retry", [{ kinds: ["rollout"], verb: "retry" }, ...inDoubt(run)]],
+  ["pause", pause],
+  ["suspend", pause.map((way): Way => (way.verb === "spark suspend" ? { ...way, isSame: true } : way))],
+  ["resume", resume],
+  ["unsuspend", resume],
+  ["stop", stop],
+]);
+
+/** For the reads that take any object: what is no object of a cluster gets its status. */
+const ofOtherThings = status.filter(({ kinds }) =>
+  kinds.some((kind) => ["release", "runbook", "resource", "request", "run", "schedule", "cluster"].includes(kind)),
+);
+
+export const waysOf = (verb: string): readonly Way[] | undefined =>
+  waysByVerb.get(verb) ?? (["diagnose", "describe", "events", "changes"].includes(verb) ? ofOtherThings : undefined);
+
+export const kindTitles: Readonly<Record<AnyKind, string>> = {
+  workload: "workload",
+  rollout: "Rollout",
+  job: "Job",
+  cronjob: "CronJob",
+  dataset: "dataset",
+  spark: "Spark application",
+  release: "Helm release",
+  app: "GitOps app",
+  runbook: "runbook",
+  run: "run",
+  schedule: "schedule",
+  resource: "resource of an operator",
+  request: "request",
+  canary: "canary",
+  node: "node",
+  namespace: "namespace",
+  cluster: "cluster",
+  object: "object",
+};

@@ -1,0 +1,59 @@
+// Asks the policy whether a person may be shown a name.
+
+import { decidePolicy } from "../../approvals/policy/policy.ts";
+import { appResources } from "../../core/kube/gitops-app.ts";
+import { resourceName } from "../../core/kube/kube.ts";
+import type { Person } from "../../core/person.ts";
+import type { SystemPlace, TypedArgs } from "../../core/verbs/context.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
+import { applications, schedules } from "../../kubernetes/spark/application.ts";
+import type { Deps } from "../deps.ts";
+import { exactTarget } from "../parse/invoke.ts";
+import { questionOfRead } from "../plan/question.ts";
+
+export type Asking = Pick<Deps, "verbs" | "clusters" | "policy" | "clock">;
+
+interface Read {
+  readonly verb: string;
+  readonly places: readonly (Target | SystemPlace)[];
+  readonly args?: TypedArgs;
+}
+
+/** Decided as if the person had typed that read. */
+export function mayRead(deps: Asking, person: Person, { verb, places, args = {} }: Read): boolean {
+  const action = deps.verbs.get(verb);
+  if (action?.kind !== "read") return false;
+  const [place] = places;
+  const target = action.params.target && place && place.kind !== "system" ? exactTarget(place) : null;
+  const invocation = { verb, args: target === null ? args : { ...args, target } };
+  const asked = { person, now: deps.clock.now(), dryRun: false };
+  const question = questionOfRead(deps.clusters, { action, invocation, args: {}, targets: {} }, asked, places);
+  return decidePolicy(deps.policy(), question).kind !== "deny";
+}
+
+/** `shownBy` is the read whose policy decides whether the name may be shown. */
+export const objectKinds = {
+  workload: { resources: ["deployments.apps", "statefulsets.apps", "daemonsets.apps"], shownBy: "status" },
+  rollout: { resources: [rolloutResource], shownBy: "status" },
+  job: { resources: ["jobs.batch"], shownBy: "describe" },
+  cronjob: { resources: ["cronjobs.batch"], shownBy: "describe" },
+  spark: { resources: [applications, schedules], shownBy: "spark list" },
+  app: { resources: appResources, shownBy: "apps" },
+  dataset: { resources: ["cronjobs.batch"], shownBy: "quality" },
+  node: { resources: ["nodes"], shownBy: "describe" },
+} as const;
+
+export type ObjectKind = keyof typeof objectKinds;
+
+export function kindOfResource(resource: string): ObjectKind | undefined {
+  const kinds = Object.keys(objectKinds) as readonly ObjectKind[];
+  return kinds.find((kind) => objectKinds[kind].resources.some((one) => one === resource));
+}
+
+/** Whether the name of an object or a namespace may stand in a menu or a suggestion. */
+export function mayShow(deps: Asking, person: Person, target: Target): boolean {
+  if (target.kind !== "object") return mayRead(deps, person, { verb: "status", places: [target] });
+  const kind = kindOfResource(resourceName(target.object));
+  return mayRead(deps, person, { verb: kind === undefined ? "describe" : objectKinds[kind].shownBy, places: [target] });
+}

@@ -1,0 +1,114 @@
+// Translates a command line of kubectl, helm, argocd, flux or gh into the bot's command.
+
+import type { AnyAction } from "../../../core/verbs/action.ts";
+import type { Verbs } from "../parsed.ts";
+import { commonFlags, flagName } from "../usage.ts";
+import { argocd, flux, gh, helm } from "./delivery.ts";
+import { kubectl } from "./kubectl.ts";
+import { type Line, readLine, type Tool, type Translation } from "./line.ts";
+
+export interface Translated {
+  readonly command: string;
+  /** What the command leaves out or does differently. "" if it does exactly what the line says. */
+  readonly note: string;
+  /** The bot can't do it, and the command is only the nearest thing. */
+  readonly isInstead: boolean;
+}
+
+const tools = [kubectl, helm, argocd, flux, gh];
+
+/** kubectl's verbs that are no ordinary English, so that they need no `kubectl` before them. */
+const ofKubectl =
+  /^(?:rollout \w+|auth \S+|argo rollouts|config \w+-\w+|(?:exec|attach|port-forward|cluster-info|edit|patch|annotate|taint|autoscale)\b)/;
+
+/** These beginnings belong to one tool, so people leave its name out. */
+const impliedTools: readonly (readonly [RegExp, string])[] = [
+  [/^app (?:sync|get|list|diff|history|wait)\b/, "argocd"],
+  [/^run (?:list$|(?:view|watch|rerun|cancel) \d)/, "gh"],
+  [/^(?:reconcile|suspend|resume) (?:kustomization|ks|helmrelease|hr) /, "flux"],
+];
+
+/** null if the words are no line of these tools, or none that one command stands for. */
+export function translate(all: readonly string[], verbs: Verbs): Translated | null {
+  const because = all.findIndex((word) => word.toLowerCase() === "because");
+  const [said, reason] = because === -1 ? [all, []] : [all.slice(0, because), all.slice(because)];
+  const text = said.join(" ").toLowerCase();
+  const implied = impliedTools.find(([start]) => start.test(text))?.[1];
+  if (implied !== undefined) return translate([implied, ...all], verbs);
+  const named = text.startsWith("argo rollouts")
+    ? undefined
+    : tools.find(({ names }) => names.includes(text.split(" ")[0] ?? ""));
+  if (named === undefined && !ofKubectl.test(text) && !/ --?[a-z]/.test(text)) return null;
+  const tool = named ?? kubectl;
+  const line = readLine(said.slice(named === undefined ? 0 : 1), tool);
+  for (const translation of tool.translations) {
+    const command = commandOf(translation, line);
+    const action = command === null ? undefined : actionOf(command, verbs);
+    if (command === null || action === undefined) continue;
+    // Without `kubectl` before them, `run` and `create` are not kubectl's.
+    if (translation.instead !== undefined && named === undefined && !ofKubectl.test(text)) return null;
+    if (translation.instead !== undefined) return { command, note: translation.instead, isInstead: true };
+    const { kept, lost } = flagsFor(action, line, { ...tool, flags: { ...tool.flags, ...translation.flags } });
+    // Without the tool's name, an unknown flag is more likely a typo, and its refusal helps more.
+    if (named === undefined && lost.some((flag) => !isOfKubectl(flag))) return null;
+    // The flag may have said “only these” or “not yet”, so nothing is offered that takes effect.
+    const isDry = lost.length > 0 && action.kind === "change" && !kept.includes("--dry-run");
+    const words = [command, ...kept, ...(isDry ? ["--dry-run"] : []), ...(action.kind === "change" ? reason : [])];
+    return {
+      command: words.join(" "),
+      note: lost.length === 0 ? (translation.note ?? "") : `Left out, as the bot can't do it: ${lost.join(", ")}.`,
+      isInstead: false,
+    };
+  }
+  return null;
+}
+
+const isOfKubectl = (flag: string): boolean => /^(?:-f|--follow|--field-selector|\|.*)$/.test(flag);
+
+function commandOf({ typed, command }: Translation, line: Line): string | null {
+  const start = typed.split(" ");
+  if (!start.every((choices, at) => choices.split("|").includes(line.words[at]?.toLowerCase() ?? ""))) return null;
+  const words = line.words.slice(start.length).map(quoted);
+  if (typeof command !== "string")
+    return (
+      command({ ...line, words })
+        ?.replaceAll(/ +/g, " ")
+        .trim() ?? null
+    );
+  // A second name would be lost.
+  if (command.includes("{1}") && words.length > 1) return null;
+  const slots: Readonly<Record<string, string>> = {
+    "{0}": line.words[start.length - 1]?.toLowerCase() ?? "",
+    "{1}": words[0] ?? "",
+    "{*}": words.join(" "),
+  };
+  return command
+    .replaceAll(/\{.\}/g, (slot) => slots[slot] ?? "")
+    .replaceAll(/ +/g, " ")
+    .trim();
+}
+
+const quoted = (word: string): string => (word.includes(" ") ? `"${word}"` : word);
+
+function actionOf(command: string, verbs: Verbs): AnyAction | undefined {
+  const words = command.split(" ");
+  return verbs.get(words.slice(0, 2).join(" ")) ?? verbs.get(words[0] ?? "");
+}
+
+function flagsFor(action: AnyAction, line: Line, tool: Tool): { kept: string[]; lost: string[] } {
+  const own = Object.entries(action.params).flatMap(([key, { place }]) =>
+    /flag|switch/.test(place) ? [flagName(key)] : [],
+  );
+  const known = new Set([...own, ...commonFlags[action.kind].map(({ name }) => name), "cluster", "namespace", "n"]);
+  const [kept, lost]: [string[], string[]] = [[], []];
+  for (const [name, value] of line.flags) {
+    const typed = /^\W/.test(name) ? name : `${name.length === 1 ? "-" : "--"}${name}`;
+    const asItIs = value === null ? typed : `${typed} {}`;
+    const here = Object.hasOwn(tool.flags, name) ? tool.flags[name] : known.has(name) ? asItIs : undefined;
+    const isTaken = here !== undefined && (!here.startsWith("--") || known.has(/^--([\w-]+)/.exec(here)?.[1] ?? ""));
+    if (isTaken && here !== "") kept.push(here.replace("{}", () => quoted(value ?? "")));
+    // A read without a namespace looks everywhere anyway.
+    else if (!isTaken && here !== "--all-namespaces") lost.push(typed);
+  }
+  return { kept, lost };
+}

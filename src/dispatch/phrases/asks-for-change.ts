@@ -1,0 +1,90 @@
+// Decides whether a phrase asks for a change now. Negations, questions, conditions and reports don't.
+
+import type { Mention } from "./mentions.ts";
+import { moodOf } from "./mood.ts";
+import type { Match } from "./samples.ts";
+import type { Word } from "./sentence.ts";
+import { conditions, imperativeStarts, negations, reportMarkers, wordClasses } from "./vocabulary.ts";
+
+/** `permission` and `how-to` are questions about a change, which a read answers. */
+export type Asked = "change" | "permission" | "how-to" | "nothing";
+
+interface Phrase {
+  readonly words: readonly Word[];
+  readonly mentions: readonly Mention[];
+  /** The verb takes free text, so what follows its cues may say anything. */
+  readonly isProse: boolean;
+}
+
+export function askedBy({ cues, isStatement, isInflected }: Match, { words, mentions, isProse }: Phrase): Asked {
+  const clause = words.filter((word) => word.clause === cues[0]?.clause);
+  if (!cues.every((cue) => clause.includes(cue))) return "nothing";
+  const mood = moodOf(clause);
+  const end = Math.max(...cues.map(({ to }) => to));
+  const others = (some: readonly Word[]) =>
+    some.filter((word) => !cues.includes(word) && !(isProse && word.from >= end));
+  const has = (some: readonly Word[], set: ReadonlySet<string>) => others(some).some(({ text }) => set.has(text));
+  if (mood.kind === "question" || has(clause, negations) || notNow.test(words.map(({ text }) => text).join(" ")))
+    return "nothing";
+  if (mood.kind === "permission" || mood.kind === "how-to") return isStatement || isInflected ? "nothing" : mood.kind;
+  if (
+    has(
+      words.filter((_, at) => !/^(?:to|until|till)$/.test(words[at - 1]?.text ?? "")),
+      conditions,
+    ) ||
+    isTakenBack(others(words).filter((word) => word.from >= end))
+  )
+    return "nothing";
+  if (isStatement) return has(clause, pastMarkers) ? "nothing" : "change";
+  if (
+    reports(
+      mood.words.filter((word) => !(isProse && word.from >= end)),
+      cues,
+    )
+  )
+    return "nothing";
+  if (mood.kind === "wish") return "change";
+  return !isInflected && beginsAsOrder(mood.words, cues, mentions) ? "change" : "nothing";
+}
+
+const notNow =
+  /\b(?:hold off|forget (?:about|the|it)|in case|as soon as|as long as|provided that|thinking (?:of|about)|plan to|planning to|about to|next (?:week|month|time)|how-to|(?:all|every\w*|any\w*)\b.* (?:but|except|excluding|besides|apart from|other than))\b/;
+
+const pastMarkers: ReadonlySet<string> = new Set(
+  [...reportMarkers].filter((word) => !/^(?:is|are|am|has|will|done|finished|looks|seems)$/.test(word)),
+);
+
+/** “restart checkout. no, wait” */
+function isTakenBack(later: readonly Word[]): boolean {
+  const text = later.map((word) => `${word.text || "#"}${word.mark === "" ? "" : " ."}`).join(" ");
+  return /(?:^|\. |actually |but )(?:no|nope|not|do not|never mind|nevermind|nvm|jk)(?: \.|$| actually| wait| yet| now| really)|\b(?:no|mean|meant|or|rather|sorry|actually|make that)(?: \.)? #|kidding|scratch that|bad idea/.test(
+    text,
+  );
+}
+
+/** “checkout restart failed” and “rollback stuck on checkout” are reports; “restart the stuck pods” is an order. */
+function reports(words: readonly Word[], cues: readonly Word[]): boolean {
+  return words.some((word, at) => {
+    const isState = ["BROKEN", "WELL"].some((name) => wordClasses.get(name)?.has(word.stem));
+    const isAttribute =
+      /^(?:the|that|this|those|these|a|all|last|known|previous|night)$/.test(words[at - 1]?.text ?? "") ||
+      /^(?:SINCE|NUMBER)$/.test(words[at - 1]?.value?.kind ?? "");
+    const isDirection =
+      word.text === "down" &&
+      (/^(?:to|by|a|)$/.test(words[at + 1]?.text ?? "?") || cues.some((cue) => cue === words[at - 1]));
+    if (cues.includes(word) || isDirection || (isState && isAttribute)) return false;
+    return isState || reportMarkers.has(word.text);
+  });
+}
+
+/** The verb comes first, or after a word such as “do”, or after the name alone: `checkout restart`. */
+function beginsAsOrder(words: readonly Word[], cues: readonly Word[], mentions: readonly Mention[]): boolean {
+  const [head] = words;
+  if (head === undefined) return false;
+  if (head.value?.kind === "NUMBER" && cues.length > 1) return true;
+  if (head.text === "a") return beginsAsOrder(words.slice(1), cues, mentions);
+  if (cues.includes(head) || imperativeStarts.has(head.text) || head.value?.kind === "SEVERITY") return true;
+  const name = mentions.find((mention) => mention.words[0] === head);
+  const next = words[name?.words.length ?? (head.value === null ? 0 : 1)];
+  return next !== undefined && cues.includes(next) && !/s$/.test(next.text);
+}

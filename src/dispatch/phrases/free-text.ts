@@ -1,0 +1,71 @@
+// Takes from a phrase the text that a verb wants as it was typed: an incident's title, a note, what to search for.
+
+import type { Candidate } from "./candidate.ts";
+import { proseKey } from "./choose-name.ts";
+import { leftOver } from "./left-over.ts";
+import type { Word } from "./sentence.ts";
+
+export interface FreeText {
+  readonly typed: Readonly<Record<string, string>>;
+  readonly words: readonly Word[];
+  /** It was taken only because nothing else explains it. */
+  readonly isGuessed: boolean;
+}
+
+const none: FreeText = { typed: {}, words: [], isGuessed: false };
+
+const looksFor = /^(?:any|for|with|about|grep|search|find|(?:mention|contain|match|say)\w*)$/;
+
+export function freeText(candidate: Candidate, explained: readonly Word[]): FreeText {
+  const { match, phrase, named } = candidate;
+  const prose = proseKey(match.intent);
+  if (prose !== undefined) return proseOf(candidate, prose, explained);
+  const key = match.intent.text;
+  if (key === undefined) return none;
+  const isName = match.intent.parsed.action.params[key]?.target !== undefined;
+  if (isName && named.known !== null) return none;
+  const quoted = phrase.words.find((word) => word.value?.kind === "QUOTED" && !explained.includes(word));
+  if (quoted !== undefined) return { typed: { [key]: quoted.typed }, words: [quoted], isGuessed: false };
+  if (isName && named.target?.names.length === 0) return none;
+  // In capitals, a word such as OOM is what to look for.
+  const shouted = phrase.words.filter(
+    (word) => !isName && /^[A-Z]{3,}$/.test(word.typed) && !explained.includes(word) && /[a-z]/.test(phrase.text),
+  );
+  const left = (shouted.length === 1 ? shouted : leftOver(candidate, explained)).filter(
+    (word) => isName || !phrase.mentions.some(({ words, names }) => names.length > 0 && words.includes(word)),
+  );
+  const [first, last] = [left[0], left.at(-1)];
+  if (first === undefined || last === undefined || first.clause !== last.clause || left.length > (isName ? 1 : 4))
+    return none;
+  const lead = phrase.words.filter(({ from, clause }) => clause === first.clause && from < first.from);
+  if (!isName && !lead.some(({ text }) => looksFor.test(text))) return none;
+  const place = isName && named.target !== null ? `${named.target.literal}/` : "";
+  const text = isName ? first.text : phrase.text.slice(first.from, last.to).replace(/[?!.,]+$/, "");
+  // Logs say “timeout”, and people ask for “timeouts”.
+  return {
+    typed: { [key]: `${place}${isName ? text : text.replace(/(?<=[a-z]{4}[^su])s$/, "")}` },
+    words: left,
+    isGuessed: true,
+  };
+}
+
+const joiners =
+  /^(?:so|in|for|that|about|because|as|on|to|with|saying|please|now|the|an?|this|it|is|and|called|titled|inc|incident)$/;
+
+/** What follows the order. Where nothing does, what comes before it: “checkout is down, open an incident”. */
+function proseOf({ match, phrase }: Candidate, key: string, explained: readonly Word[]): FreeText {
+  const { words, text, reason } = phrase;
+  const end = Math.max(...match.cues.map(({ to }) => to));
+  const start = words.findIndex((word) => word.from >= end && !explained.includes(word) && !joiners.test(word.text));
+  const rest = start === -1 ? [] : words.slice(/^(?:the|an?)$/.test(words[start - 1]?.text ?? "") ? start - 1 : start);
+  const isTitle = match.intent.parsed.action.name === "incident";
+  const earlier = words.filter(({ clause }) => isTitle && clause < (match.cues[0]?.clause ?? 0));
+  const whole =
+    match.isStatement && isTitle && rest.length === 0 ? words.filter((word) => word.value?.kind !== "SEVERITY") : [];
+  const [said = []] = [rest, earlier, whole].filter((some) => some.length > 0);
+  const title = text
+    .slice(said[0]?.from ?? 0, said === rest ? undefined : (said.at(-1)?.to ?? 0))
+    .replace(/[,;:.]$/, "");
+  const chosen = said.length === 0 ? reason : title.trim();
+  return { typed: chosen ? { [key]: chosen } : {}, words: [...rest, ...earlier, ...whole], isGuessed: false };
+}

@@ -1,0 +1,98 @@
+// Finds the words of a phrase that name something.
+
+import { isOneEditApart } from "../../core/text/nearest.ts";
+import { type KnownName, matchNames } from "../names/name.ts";
+import { isBuiltInKind } from "../parse/kind-names.ts";
+import type { Word } from "./sentence.ts";
+
+export interface Mention {
+  readonly words: readonly Word[];
+  /** Empty for what only looks like a name, such as that of a pod. */
+  readonly names: readonly KnownName[];
+  /** What a command takes if no name is known. */
+  readonly literal: string;
+  /** The word is also ordinary English, so it need not be meant as a name. */
+  readonly isAlsoWord: boolean;
+  readonly isMisspelled: boolean;
+  readonly isAfterAnd?: boolean;
+}
+
+/** They stay in the command where no cluster has that name, so that it is refused and does not run somewhere else. */
+const environments = /^(?:prod|production|stag(?:e|ing)|stg|dev|development|qa|uat|test|testing|preprod|sandbox)$/;
+
+export const isEnvironment = ({ literal }: Mention): boolean => environments.test(literal);
+
+export function findMentions(
+  words: readonly Word[],
+  names: readonly KnownName[],
+  isKnownWord: (word: Word) => boolean,
+): readonly Mention[] {
+  const mentions: Mention[] = [];
+  for (let at = 0; at < words.length; at += 1) {
+    const found = severalWords(words.slice(at), names) ?? oneWord(words, at, { names, isKnownWord });
+    if (found === null) continue;
+    mentions.push({ ...found, isAfterAnd: words[at - 1]?.text === "and" });
+    at += found.words.length - 1;
+  }
+  return mentions;
+}
+
+const squeezed = (text: string): string => text.replaceAll(/[-_]/g, "");
+const plain = { isAlsoWord: false, isMisspelled: false };
+
+/** `nightly load`, `node 2` and `check out`. */
+function severalWords(words: readonly Word[], all: readonly KnownName[]): Mention | null {
+  for (const length of [4, 3, 2]) {
+    const some = words.slice(0, length);
+    if (some.length < length || some[0]?.clause !== some.at(-1)?.clause) continue;
+    const literal = some.map(({ text, value }) => value?.text.toLowerCase() ?? text).join("-");
+    const names = all.filter(({ name }) => squeezed(name) === squeezed(literal));
+    if (names.length > 0) return { ...plain, words: some, names, literal };
+  }
+  return null;
+}
+
+interface Known {
+  readonly names: readonly KnownName[];
+  readonly isKnownWord: (word: Word) => boolean;
+}
+
+function oneWord(words: readonly Word[], at: number, { names: all, isKnownWord }: Known): Mention | null {
+  const [before, word] = [words[at - 1], words[at]];
+  if (word === undefined || (word.value !== null && word.value.kind !== "QUOTED")) return null;
+  const literal = word.value?.text ?? word.text;
+  const mention = { ...plain, words: [word], literal, names: [] };
+  const exact = all.filter(({ name }) => squeezed(name) === squeezed(literal));
+  const isPlaced =
+    /^(?:in|namespace|ns)$/.test(before?.text ?? "") || /^(?:namespace|ns)$/.test(words[at + 1]?.text ?? "");
+  if (exact.length > 0)
+    return { ...mention, names: exact, isAlsoWord: (isKnownWord(word) && !isPlaced) || word.value !== null };
+  if (word.value !== null) return null;
+  if (
+    environments.test(literal) &&
+    (!isKnownWord(word) ||
+      /^(?:in|on)$/.test(before?.text ?? "") ||
+      /^(?:cluster|env|environment)$/.test(words[at + 1]?.text ?? ""))
+  )
+    return { ...mention, names: matchNames(all, literal).filter(({ kind }) => kind === "cluster") };
+  if (isKnownWord(word) || literal.length < 3) return null;
+  if (/[/:]/.test(literal)) return { ...mention, names: literal.includes("/") ? [] : matchNames(all, literal) };
+  const begun = literal.length < 4 ? [] : matchNames(all, literal);
+  const parts = all.filter(({ name }) => name.split("-").includes(literal) || `${name}s` === literal);
+  const inexact = begun.length > 0 ? begun : parts;
+  // A CronJob's Jobs begin with its name.
+  const names = inexact.some(({ kind }) => kind !== "job") ? inexact.filter(({ kind }) => kind !== "job") : inexact;
+  if (names.length > 0) return { ...mention, names };
+  const similar = literal.length < 5 ? [] : all.filter(({ name }) => isOneEditApart(literal, name));
+  // `node-4` is another node, and no typo of `node-1`.
+  if (similar.length > 0 && !/\d/.test(literal)) return { ...mention, names: similar, isMisspelled: true };
+  const kind = [before, words[at + 1]].find((one) => one !== undefined && isSingularKind(one.text));
+  if (kind === undefined)
+    return /^[a-z0-9]+(?:-[a-z0-9]+)+$/.test(literal) && !/-(?:off|up|in|out|back|down|to)$/.test(literal)
+      ? mention
+      : null;
+  return literal.includes("-") || kind === before ? { ...mention, literal: `${kind.text}/${literal}` } : null;
+}
+
+const isSingularKind = (text: string): boolean =>
+  isBuiltInKind(text) && !/(?<!s)s$|^(?:no|deploy|namespace|service)$/.test(text);

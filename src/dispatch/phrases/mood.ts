@@ -1,0 +1,59 @@
+// Tells what a clause does: it gives an order, states a wish or a fact, or asks a question.
+
+import type { Word } from "./sentence.ts";
+import { interrogatives } from "./vocabulary.ts";
+
+export interface Mood {
+  /** `plain` is an order if it begins with the verb, and else a statement. */
+  readonly kind: "plain" | "wish" | "question" | "permission" | "how-to";
+  /** Without the greeting and the polite words at its start. */
+  readonly words: readonly Word[];
+  /** The same without who wishes it: “finance needs”. */
+  readonly order: readonly Word[];
+}
+
+const greeting =
+  "(?:(?:hi|hey|hello|yo|ok|okay|so|and|but|then|now|just|also|please|kindly|urgent|asap|quickly|slowly|gradually|carefully|immediately|gracefully|manually|maybe|yes|yeah|oops|whoa|ugh|hmm|oh|alright|right|actually|bot|team|guys) )*";
+
+const polite = [
+  "(?:can|could|would|will) (?:you|someone|somebody|anyone)(?: mind)?",
+  "(?:can|could) we|you (?:can|may)|feel free to|i am going to need you to",
+  "(?:(?:i|we) )?(?:really )?(?:need|want|have|would like|would love)(?: you| someone)? to",
+  "(?:i think )?we (?:should|must|better)",
+  "let us|go ahead and|do the needful and|(?:it is )?time to|try(?: to| and)?|help me(?: to)?|how about|any chance (?:you|to)(?: can| could)?",
+];
+const politeStart = new RegExp(`^${greeting}(?:(?:${polite.join("|")}) ${greeting})*`);
+
+const kinds: readonly (readonly [Mood["kind"], RegExp])[] = [
+  [
+    "wish",
+    /^(?:(?:can|could|may) (?:i|we) (?:please )?(?:get|have)|(?:\S+ ){0,3}?(?:need|needs|want|would like|require)) /,
+  ],
+  [
+    "permission",
+    /^(?:(?:can|may|could) i|(?:am i (?:\w+ )?)?(?:allowed|able|permitted) to|do i have (?:the )?(?:permissions?|rights?)|who (?:has to|must|needs to|can|would) (?:approve|sign off)) /,
+  ],
+  ["how-to", /^(?:how (?:do|can|would|should) (?:i|we|you)|how to|how does .* work|what does .* (?:do|mean)) /],
+];
+
+export function moodOf(clause: readonly Word[]): Mood {
+  const text = `${clause.map(({ text, value }) => text || value?.kind).join(" ")} `;
+  const [start = ""] = politeStart.exec(text) ?? [];
+  const words = clause.slice(start.split(" ").length - 1);
+  const rest = text.slice(start.length);
+  const isPolite = /\b(?:can|could|would|will|about|chance|please)\b/.test(start);
+  const startsAsQuestion = interrogatives.has(words[0]?.text ?? "") || /^(?:do|have) (?:i|we|you|they|the) /.test(rest);
+  const isAsked = !isPolite && clause.at(-1)?.mark.includes("?") === true;
+  const found = kinds.find(([kind, pattern]) => {
+    const isWishInQuestion =
+      kind === "wish" && (startsAsQuestion || isAsked) && !/^(?:can|could|may) (?:i|we) /.test(rest);
+    return !isWishInQuestion && pattern.test(rest);
+  });
+  const wishAt = words.findIndex(({ text }) => /^(?:need|want)s$/.test(text));
+  const isWishedBy = found?.[0] === "wish" && wishAt === 1 && words[2]?.text === "the";
+  const both = { words, order: isWishedBy ? words.slice(1) : words };
+  if (found !== undefined) return { kind: found[0], ...both };
+  if (startsAsQuestion || isAsked) return { kind: "question", ...both };
+  // “try restarting it” and “would you mind restarting it” inflect the verb, as a wish does.
+  return { kind: /\b(?:try|mind|about) $/.test(start) ? "wish" : "plain", ...both };
+}

@@ -1,0 +1,42 @@
+// Runs a read command for a channel while nobody waits, with a given person's rights and under the policy.
+
+import type { Message } from "../core/messages/message.ts";
+import type { Person } from "../core/person.ts";
+import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { escapedText } from "../core/verbs/command-text.ts";
+import type { CommandContext } from "../core/verbs/context.ts";
+import { checkEverAllowed } from "./decide/ever-allowed.ts";
+import { settleArguments } from "./handle.ts";
+import { answerAs, readAs } from "./handle-read.ts";
+import type { CommandDeps } from "./handling.ts";
+import { invoke } from "./parse/invoke.ts";
+import { parse } from "./parse/parse.ts";
+
+export interface UnattendedRead {
+  readonly person: Person;
+  /** Everybody in it will see the answer. */
+  readonly channelId: string;
+  /** For a target that names none. */
+  readonly cluster: string | null;
+  /** It repeats by itself, so the audit log gets what is announced of it, and not a line for each read. */
+  readonly isRoutine?: true;
+}
+
+export async function readUnattended(
+  handling: CommandDeps,
+  { person, channelId, cluster, isRoutine }: UnattendedRead,
+  command: string,
+): Promise<Message | Refusal> {
+  const { deps } = handling;
+  const parsed = parse(escapedText(command), deps.verbs);
+  if (isRefusal(parsed)) return parsed;
+  const never = checkEverAllowed(deps, parsed.action, person);
+  if (never !== null) return never;
+  const ports = handling.portsFor(person, parsed.action);
+  const commandContext: CommandContext = { person, requestedAt: deps.clock.now(), channelId, isShared: true };
+  const settled = settleArguments(parsed, commandContext);
+  const context = { objects: [], cluster, namespace: null };
+  const invoked = isRefusal(settled) ? settled : await invoke(ports.clusters, settled, context);
+  if (isRefusal(invoked)) return invoked;
+  return (isRoutine ? answerAs : readAs)(handling, { person, ports, invoked, commandContext });
+}

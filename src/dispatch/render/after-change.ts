@@ -1,0 +1,50 @@
+// Renders whether a change helped: the line on its card, and the message that tells its requester of harm.
+
+import { autoUndoParts } from "../../changes/render/auto-undo.ts";
+import { type Button, code, type Icon, type Message, message, type Part, person } from "../../core/messages/message.ts";
+import { buttonRow } from "../../core/messages/notice.ts";
+import { type ChangeVerdict, verdictOnCard } from "../../core/records/after-change.ts";
+import type { Request } from "../../core/records/request.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+
+const icons: Readonly<Record<ChangeVerdict["kind"], Icon>> = {
+  worse: "warn",
+  better: "ok",
+  same: "info",
+  unknown: "info",
+};
+
+export function verdictParts(request: Request): readonly Part[] {
+  const verdict = request.afterChange?.verdict;
+  return verdict === undefined
+    ? []
+    : [{ kind: "text", icon: icons[verdict.kind], text: sentence(lineOf(request, verdict, true)) }];
+}
+
+function lineOf({ id, directTo }: Request, verdict: ChangeVerdict, isAtCard: boolean): string {
+  const says = isAtCard && directTo === undefined ? verdictOnCard(verdict) : verdict.brief;
+  return says === verdict.says ? says : `${says} Figures: \`/ops request ${id}\``;
+}
+
+/** It requests the undo for whoever presses it. After somebody's later change, it would undo that one too. */
+export function undoButtons({ id, afterChange, autoUndo }: Request, undoCommand: string | null): readonly Button[] {
+  const verdict = afterChange?.verdict;
+  if (undoCommand === null || verdict?.kind !== "worse" || verdict.isChangedSince) return [];
+  if (autoUndo !== undefined && autoUndo.state !== "not-undone") return [];
+  const value = `${undoCommand.replace(/ --dry-run$/, "")} because ${id} made things worse`;
+  return [{ action: "run-command", label: "Undo", style: "primary", value }];
+}
+
+export function worseMessage(
+  request: Request,
+  { undoCommand, isAtCard }: { readonly undoCommand: string | null; readonly isAtCard: boolean },
+): Message {
+  const { id, requester, plan, afterChange } = request;
+  const line = afterChange?.verdict === undefined ? "" : lineOf(request, afterChange.verdict, isAtCard);
+  const text = [person(requester.userId), " ", code(id), ` ${plan.title}. `, ...sentence(line)];
+  return message(`Worse after ${id}: ${plan.title}`, [
+    { kind: "text", icon: "warn", text },
+    ...(request.autoUndo?.state === "not-undone" ? autoUndoParts(request) : []),
+    ...buttonRow(undoButtons(request, undoCommand)),
+  ]);
+}

@@ -1,0 +1,96 @@
+// Renders who asks and why, and what was looked up about the target, for a request's card and its vote form.
+
+import { requesterText, sentence, ticketSpan } from "../../changes/render/request.ts";
+import { bold, type Piece, person, type Text, time } from "../../core/messages/message.ts";
+import type { Request } from "../../core/records/request.ts";
+import type { IncidentBrief, Lookups } from "../../core/records/request-context.ts";
+import { visible } from "../../core/text/visible.ts";
+
+/** What the readers of one card or form may be shown. */
+export interface ShownContext {
+  readonly incident?: IncidentBrief | undefined;
+  /** `says` is null where a reader may not read it. */
+  readonly finding?:
+    | { readonly at: number; readonly says: string | null; readonly isBackground?: true | undefined }
+    | undefined;
+  readonly lookups?: Lookups | undefined;
+}
+
+export function contextOnCard({ context, moves, state, version }: Request): ShownContext {
+  // A card moves only when its incident becomes private, and its copies then go to people outside.
+  if (context === undefined || moves !== undefined) return {};
+  const { incident, finding, lookups } = context;
+  const isCurrent = (state === "planned" || state === "pending") && lookups?.version === version;
+  return {
+    incident,
+    finding: finding && { at: finding.at, says: finding.onCard, isBackground: finding.isBackground },
+    lookups: isCurrent ? lookups : undefined,
+  };
+}
+
+export function whyParts(request: Request, { incident, finding }: ShownContext): readonly Piece[] {
+  const lines = [whoText(request), incidentText(request, incident), findingText(finding)];
+  return lines.filter((text) => text.length > 0).map((text) => ({ kind: "text", text }));
+}
+
+/** "@ana for @ben: “it crashes”". Their words come last, so that nothing in them can pass for the bot's. */
+function whoText(request: Request): Text {
+  const { requester, reason, beneficiary, authors, tickets = [], version, incident, context } = request;
+  // Its own line says why it runs. The reason is that of the change.
+  if (request.undoes !== undefined) return ["In the name of ", ...requesterText(requester)];
+  const times = request.proposed?.count ?? 1;
+  const others = authors.filter(({ userId }) => userId !== requester.userId);
+  const isExplained = incident !== undefined || context?.finding !== undefined;
+  const noReason = isExplained ? "" : ": no reason given";
+  return [
+    ...(reason === null && isExplained ? ["Requested by "] : []),
+    ...requesterText(requester),
+    ...(beneficiary === undefined || beneficiary.userId === requester.userId
+      ? []
+      : [" for ", person(beneficiary.userId)]),
+    ...tickets.flatMap((ticket): Text => [" · ", ticketSpan(ticket)]),
+    ...others.flatMap(
+      ({ userId }): Text => [
+        request.plan.triggeredBy === undefined ? " · written by " : " · triggered by ",
+        person(userId),
+      ],
+    ),
+    ...(version > 1 ? [` · version ${version}, since the plan changed`] : []),
+    ...(times > 1 ? [` · proposed ${times} times`] : []),
+    reason === null ? noReason : `${requester.agent ? ". The agent wrote" : ""}: “${visible(reason)}”`,
+  ];
+}
+
+/** Of a private incident, or one that has ended, only the id. */
+function incidentText({ incident: id }: Request, incident: IncidentBrief | undefined): Text {
+  if (incident === undefined) return id === undefined ? [] : [`For incident ${id}`];
+  const { severity, channelId, title } = incident;
+  const where = channelId === null ? incident.id : ({ kind: "channel", channelId } as const);
+  return ["For ", bold(severity), " ", where, `: “${visible(title)}”`];
+}
+
+function findingText(finding: ShownContext["finding"]): Text {
+  if (finding === undefined) return [];
+  const says =
+    finding.says === null ? "its finding is only for those who may read it." : visible(sentence(finding.says));
+  const role = finding.isBackground ? ", as background and not as advice for this change" : "";
+  return ["Diagnosis (", time(finding.at), `)${role}: ${says}`];
+}
+
+export function lookupParts(lookups: Lookups | undefined, place: "card" | "form"): readonly Piece[] {
+  if (lookups === undefined) return [];
+  const { at, lines, isPartial } = lookups;
+  const left =
+    place === "card"
+      ? "Not everybody here may read its health and recent changes. The form shows what you may."
+      : "You may not read all of its health and recent changes.";
+  const small: readonly Text[] = [
+    ...lines.filter(({ isWarning }) => !isWarning).map(({ text }) => text),
+    ...(isPartial ? [[left]] : []),
+    ...(place === "card" && lines.length > 0 ? [["As of ", time(at)]] : []),
+  ];
+  return [
+    ...lines.filter(({ isWarning }) => isWarning).map(({ text }): Piece => ({ kind: "text", icon: "warn", text })),
+    ...(small.length === 0 ? [] : [{ kind: "small", text: small.flatMap((text) => [" ", ...text]).slice(1) } as const]),
+  ];
+}

@@ -1,0 +1,36 @@
+// Words how a request stands or ended, each thing once, for its card and for the message to its requester.
+
+import { sentenceText, stepParts } from "../../changes/render/request.ts";
+import { type Piece, type Text, time } from "../../core/messages/message.ts";
+import { activeVotes, type Request, type StepRecord } from "../../core/records/request.ts";
+import { visible } from "../../core/text/visible.ts";
+
+/** "Ana has read-logs in data on production until 02:47." Null for anything but access that was given. */
+export function accessText({ state, plan: { access }, accessUntil }: Request): Text | null {
+  if (state !== "done" || access === undefined) return null;
+  const [who, what] = [visible(access.beneficiary.name), `${access.role} in ${access.where}`];
+  return accessUntil === undefined
+    ? [`${who} was given ${what}.`]
+    : [`${who} has ${what} until `, time(accessUntil), "."];
+}
+
+/** "Denied by ben: “not now”". Null for anything but a denial by votes. */
+export function denialText(request: Request): Text | null {
+  const denials = request.state === "denied" ? activeVotes(request).filter(({ choice }) => choice === "deny") : [];
+  const each = denials.map(({ voter, reason }) => visible(reason === null ? voter.name : `${voter.name}: “${reason}”`));
+  return each.length === 0 ? null : [`Denied by ${each.join(", and by ")}`];
+}
+
+/** What was read back, or why it ended. That an object is as written says no more than "verified". */
+export function saysText({ state, says }: Request): Text {
+  const news = state === "done" ? says.replaceAll(/\S+ is as written\. ?/g, "").trim() : says;
+  return news === "" ? [] : sentenceText(news);
+}
+
+/** The outcome for each object, unless all went as approved and no step has more to say. */
+export function unusualStepParts(request: Request): readonly Piece[] {
+  const { state, plan, execution } = request;
+  const isPlain = ({ state, index, says }: StepRecord): boolean =>
+    state === "written" && (plan.access !== undefined || plan.changes[index]?.kind === "object" || says === "");
+  return state === "done" && execution?.steps.every(isPlain) === true ? [] : stepParts(request);
+}

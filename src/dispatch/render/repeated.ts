@@ -1,0 +1,71 @@
+// Renders the replies to a command whose request already exists.
+
+import { stateOf } from "../../changes/render/request.ts";
+import { code, type Message, message, type Text, time } from "../../core/messages/message.ts";
+import { formatRequester } from "../../core/records/agent.ts";
+import type { Request } from "../../core/records/request.ts";
+import { visible } from "../../core/text/visible.ts";
+
+/** The reply to a repeated command whose request already exists. */
+export function askedBeforeMessage(
+  first: Request,
+  { missing, link }: { readonly missing: string; readonly link: string | null },
+): Message {
+  const waits = first.state === "planned" || first.state === "pending";
+  const standing = waits ? `waits for ${missing || "approvals"}` : stateOf(first);
+  const card: Text = link === null ? ["The card is in "] : [{ kind: "link", url: link, text: "Its card" }, " is in "];
+  return message(`You already requested this: ${first.id} ${standing}`, [
+    {
+      kind: "text",
+      icon: "info",
+      text: [
+        "You already requested this at ",
+        time(first.createdAt),
+        ": ",
+        code(first.id),
+        ` ${first.plan.title}. It ${standing}. `,
+        ...card,
+        { kind: "channel", channelId: first.card.channelId },
+        ...(waits
+          ? [". To start over, cancel it first: ", code(`/ops cancel ${first.id}`)]
+          : [". Try again when it is done."]),
+      ],
+    },
+  ]);
+}
+
+/** Somebody else asked first. Their title and reason are left to their card. */
+export function duplicateMessage(
+  first: Request,
+  { missing, link }: { readonly missing: string; readonly link: string | null },
+): Message {
+  const waits = first.state === "planned" || first.state === "pending";
+  const standing = waits ? `waits for ${missing || "approvals"}` : stateOf(first);
+  const asked = `${visible(formatRequester(first.requester))} already asked for this: `;
+  const card: Text = link === null ? ["The card is in "] : [{ kind: "link", url: link, text: "Its card" }, " is in "];
+  const channel = { kind: "channel", channelId: first.card.channelId } as const;
+  const noVote = waits ? ". Your command is not a vote. If that request does not go through, ask again." : ".";
+  return message(`${asked}${first.id} ${standing}`, [
+    { kind: "text", icon: "info", text: [asked, code(first.id), `. It ${standing}. `, ...card, channel, noVote] },
+  ]);
+}
+
+/** The same for a channel or a thread. It stays there and is never updated, so it says nothing of the state. */
+export function sharedRepeatMessage(
+  first: Request,
+  { isOwn, link }: { readonly isOwn: boolean; readonly link: string | null },
+): Message {
+  const asked = isOwn
+    ? "You already requested this: "
+    : `${visible(formatRequester(first.requester))} already asked for this: `;
+  const card: Text = link === null ? ["Its card"] : [{ kind: "link", url: link, text: "Its card" }];
+  const channel = { kind: "channel", channelId: first.card.channelId } as const;
+  const noVote = isOwn ? "" : " Your command is not a vote.";
+  return message(`${asked}${first.id}`, [
+    {
+      kind: "text",
+      icon: "info",
+      text: [asked, code(first.id), ". ", ...card, " in ", channel, ` shows its state.${noVote}`],
+    },
+  ]);
+}

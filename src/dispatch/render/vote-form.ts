@@ -1,0 +1,80 @@
+// Renders the body of the vote form from the stored request: who, why, what and the new risks, then the details.
+
+import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
+import { formatApprovalDemands } from "../../approvals/quorum/may-vote.ts";
+import { plannedUndoParts } from "../../changes/render/auto-undo.ts";
+import {
+  accessParts,
+  changeParts,
+  diffAttachment,
+  highlightParts,
+  riskParts,
+  undoText,
+  voteParts,
+} from "../../changes/render/request.ts";
+import { changeView } from "../../changes/view.ts";
+import { bold, code, type Message, message, type Piece } from "../../core/messages/message.ts";
+import { objectChanges } from "../../core/records/plan.ts";
+import type { Request } from "../../core/records/request.ts";
+import { counted } from "../../core/text/plural.ts";
+import { visible } from "../../core/text/visible.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import { incidentParts } from "./card-incident.ts";
+import { canaryParts, formLinesOf, sortRisks } from "./card-plan.ts";
+import { lookupParts, type ShownContext, whyParts } from "./context.ts";
+
+export interface FormFacts extends ShownContext {
+  readonly isMatched: IsMatched;
+}
+
+/** Everything that the change does stands open. Only what stays as it is, and identifiers, are folded. */
+export function formBody(request: Request, choice: "approve" | "deny", facts: FormFacts): Message {
+  const { plan, requester } = request;
+  const { open, folded } = sortRisks(plan, facts.isMatched);
+  const kinds = new Set(folded.map(({ kind }) => kind));
+  const client = requester.agent === undefined ? [] : ["The agent's client: ", code(visible(requester.agent.client))];
+  const parts: Piece[] = [
+    { kind: "text", text: [bold(plan.title)] },
+    ...whyParts(request, facts),
+    ...(client.length === 0 ? [] : [{ kind: "small", text: client } as const]),
+    ...riskParts(open),
+    ...accessParts(plan),
+    ...canaryParts(plan),
+    ...changeParts(plan.changes, formLinesOf),
+    ...highlightParts(plan),
+    ...plannedUndoParts(plan),
+    ...lookupParts(facts.lookups, "form"),
+    ...incidentParts(request),
+    ...voteParts(request),
+    ...demandParts(request, choice),
+    { kind: "small", text: [...plan.notes.flatMap((note) => [...sentence(note), " "]), ...undoText(plan)] },
+    {
+      kind: "details",
+      title: folded.length === 0 ? "Details" : `Details, with ${counted(kinds.size, "known risk")}`,
+      parts: [...riskParts(folded), ...identifierParts(request)],
+    },
+  ];
+  const diff = choice === "approve" && request.diffInForm === true ? diffAttachment(plan, request.id) : [];
+  return message(`${choice === "approve" ? "Approve" : "Deny"} ${request.id}`, parts, diff);
+}
+
+/** The attached diff has the others. */
+const maxIdentifiers = 20;
+
+function identifierParts({ plan, version }: Request): readonly Piece[] {
+  const names = objectChanges(plan.changes)
+    .filter(({ object }) => object.uid !== "")
+    .slice(0, maxIdentifiers)
+    .map((change) => changeView(change).exactName);
+  const counts = `Your vote counts for version ${version} only. If the plan changes, you are asked again. Digest `;
+  return [
+    ...(names.length === 0 ? [] : [{ kind: "code", text: names.join("\n") } as const]),
+    { kind: "small", text: [counts, code(plan.digest)] },
+  ];
+}
+
+/** What an approval takes beyond the click is said before it is given; a denial takes nothing. */
+function demandParts({ requirement }: Request, choice: "approve" | "deny"): readonly Piece[] {
+  const words = requirement === null || choice === "deny" ? [] : formatApprovalDemands(requirement);
+  return words.length === 0 ? [] : [{ kind: "text", icon: "info", text: sentence(words.join(" ")) }];
+}

@@ -1,0 +1,45 @@
+// Updates, once, the answer that told an incident's channel or a thread of a request, so that it does not wait for ever.
+
+import type { RequestId } from "../../core/ids.ts";
+import { code, message } from "../../core/messages/message.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { CardOrigin } from "../../core/ports/surface.ts";
+import { isOver, type Request } from "../../core/records/request.ts";
+import type { Deps } from "../deps.ts";
+
+const keyOf = (id: RequestId): string => `announce:${id}`;
+
+/** Answers bypass the outbox, so this tells it where the message stands. Its vote button works from now on. */
+export async function recordAnnouncement(deps: Deps, { channelId, ts }: CardOrigin, id: RequestId): Promise<void> {
+  const { store, clock } = deps;
+  const sent = { key: keyOf(id), channelId, ts, sentAt: clock.now() };
+  await store.outbox.markSent([], sent, { living: false, isNew: false });
+  // Slack may have taken longer than the request.
+  const request = await store.requests.get(id);
+  if (request === null || !isOver(request)) return;
+  await store.transact((tx) => closeAnnouncement(tx, request));
+  deps.nudge();
+}
+
+/** The result has a message of its own. A request that has moved to a private channel says no more in the old one. */
+export async function closeAnnouncement(tx: Tx, request: Request): Promise<void> {
+  const { id, incident, askedIn, moves, plan, card } = request;
+  if (!isOver(request) || moves !== undefined || (incident === undefined && askedIn.ts === null)) return;
+  const sent = await tx.outbox.sent(keyOf(id));
+  if (sent === null) return;
+  const where = { kind: "channel", channelId: card.channelId } as const;
+  await tx.outbox.put({
+    key: sent.key,
+    living: true,
+    to: { channelId: sent.channelId, thread: askedIn.ts === null ? null : { ts: askedIn.ts } },
+    message: message(`${id} has ended`, [
+      {
+        kind: "text",
+        icon: "info",
+        text: [code(id), ` ${plan.title}: the request has ended. Its card is in `, where, "."],
+      },
+    ]),
+    request: id,
+    lane: "story",
+  });
+}

@@ -1,0 +1,192 @@
+// Calls approvers by direct message without waiting for an escalation level: looks up whom, and stores the call.
+
+import { approversToCall } from "../../approvals/lifecycle/approvers-to-call.ts";
+import { checkRemind } from "../../approvals/lifecycle/call.ts";
+import { escalationJobId } from "../../approvals/lifecycle/escalation.ts";
+import { type Candidate, waitingFor } from "../../approvals/quorum/eligible.ts";
+import { isOpenAt, nextOpening } from "../../approvals/quorum/hours.ts";
+import type { Person, PersonRef } from "../../core/person.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import { type Incident, isOngoing, isWorse, serviceText } from "../../core/records/incident.ts";
+import { changedObjects } from "../../core/records/plan.ts";
+import type { Called, Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { candidatesOf, withCandidates } from "../decide/eligibility.ts";
+import { ongoingIncidents, survivorOf } from "../decide/incident-guard.ts";
+import type { Deps } from "../deps.ts";
+import { onCallByGroup } from "./card-status.ts";
+import { remindDirectly } from "./direct-cards.ts";
+import { transition } from "./transition.ts";
+import { toAsk } from "./whom-to-ask.ts";
+
+/** A drill wakes nobody who would not be called otherwise. */
+const isUrgent = (incident: Incident | null): boolean =>
+  incident !== null && isOngoing(incident) && !incident.isDrill && isWorse(incident.severity, "P2");
+
+const urgencyOf = (incident: Incident | null): Pick<Called, "severity"> =>
+  incident !== null && isUrgent(incident) ? { severity: incident.severity } : {};
+
+const incidentIdOf = ({ incident, powers }: Request): string | undefined => incident ?? powers?.incident;
+
+interface Situation {
+  readonly incident: Incident | null;
+  readonly candidates: readonly Candidate[];
+}
+
+/** A change that is requested elsewhere for the incident's service counts too. That would give a private incident away. */
+function isAboutService({ service, isPrivate }: Incident, { plan }: Request): boolean {
+  if (service === null || isPrivate) return false;
+  return changedObjects(plan.changes).some((object) => serviceText(object) === serviceText(service));
+}
+
+async function ownIncident({ store }: Deps, request: Request): Promise<Incident | null> {
+  const id = incidentIdOf(request);
+  return id === undefined ? null : survivorOf(store, id);
+}
+
+async function incidentOf(deps: Deps, request: Request): Promise<Incident | null> {
+  const own = await ownIncident(deps, request);
+  if (own?.isPrivate === true || isUrgent(own) || changedObjects(request.plan.changes).length === 0) return own;
+  return (await ongoingIncidents(deps.store)).find((one) => isUrgent(one) && isAboutService(one, request)) ?? own;
+}
+
+async function situationOf(deps: Deps, request: Request, incident: Incident | null): Promise<Situation | Refusal> {
+  const members = request.requirement === null ? [] : await candidatesOf(deps.people, request, request.requirement);
+  if (isRefusal(members)) return members;
+  // Where anybody may approve, the policy names nobody, but the incident does.
+  const isAnybody = incident?.isPrivate === false && waitingFor(request, members).isAnybody;
+  return { incident, candidates: isAnybody ? await withCandidates(deps.people, members, incident.people) : members };
+}
+
+async function choose(
+  deps: Deps,
+  request: Request,
+  { incident, candidates, notified, isReminder }: Situation & { notified: readonly string[]; isReminder: boolean },
+): Promise<readonly PersonRef[]> {
+  return approversToCall(request, {
+    candidates,
+    shifts: await onCallByGroup(deps, request),
+    notified: new Set(notified),
+    involved: incident?.people ?? [],
+    isUrgent: isReminder || isUrgent(incident),
+    now: deps.clock.now(),
+  });
+}
+
+const idsOf = (people: readonly PersonRef[]): readonly string[] => people.map(({ userId }) => userId);
+
+/**
+ * A new request is stored with its call, so the first answer can name the people, and the transaction that records the
+ * posted card sends it. While the directory is down, the first escalation level makes the call instead.
+ */
+export async function withFirstCall(deps: Deps, request: Request): Promise<Request> {
+  const { requirement } = request;
+  if (requirement === null) return request;
+  const now = deps.clock.now();
+  const nobody = (skipReason: NonNullable<Called["skipReason"]>): Request => ({
+    ...request,
+    called: { people: [], skipReason },
+  });
+  if (!isOpenAt(requirement.hours ?? [], now)) return nobody(requirement.ping === "none" ? "rule" : "hours");
+  const situation = await situationOf(deps, request, await incidentOf(deps, request));
+  if (isRefusal(situation)) return request;
+  const { incident, candidates } = situation;
+  const urgency = urgencyOf(incident);
+  if (incident?.isPrivate === true && request.incident !== undefined) {
+    // Each of them gets the card itself.
+    const { eligible, lapsed } = waitingFor(request, candidates);
+    const people = [...eligible, ...lapsed];
+    return people.length === 0 ? nobody("unknown") : { ...request, called: { people, ...urgency } };
+  }
+  if (requirement.ping === "none") return nobody("rule");
+  const mentioned = (await toAsk(deps, request, { ring: 1, candidates })).people;
+  const chosen = await choose(deps, request, { ...situation, notified: idsOf(mentioned), isReminder: false });
+  const others = chosen.filter(({ userId }) => !idsOf(mentioned).includes(userId));
+  const people = [...mentioned, ...others];
+  if (people.length === 0) return nobody("unknown");
+  const alerted = isUrgent(incident) ? { alerted: { at: now, userIds: idsOf(chosen) } } : {};
+  return {
+    ...request,
+    called: { people, ...urgency, ...alerted },
+    ...(others.length === 0 ? {} : { asked: { rung: 0, userIds: idsOf(others) } }),
+  };
+}
+
+/**
+ * Calls those whom the first call could not know of. `change`: other approvals are needed than at that call.
+ * Returns when to try again, or null. Idempotent.
+ */
+export async function callMissing(
+  deps: Deps,
+  request: Request,
+  after: "posting" | "change" | "raise",
+): Promise<number | "soon" | null> {
+  if (request.state === "planned") return "soon";
+  if (request.state !== "pending" || request.requirement === null || request.requirement.ping === "none") return null;
+  // The first call has just looked for other incidents, and a raise since then has its own job.
+  const incident = await (after === "posting" && request.called?.skipReason === undefined ? ownIncident : incidentOf)(
+    deps,
+    request,
+  );
+  const isRaised = isUrgent(incident) && request.called?.severity === undefined;
+  const isPrivate = incident?.isPrivate === true;
+  const isCalled = (request.called?.people.length ?? 0) > 0;
+  if (!isRaised && isCalled && (after !== "change" || isPrivate)) return null;
+  const { hours = [] } = request.requirement;
+  if (!isOpenAt(hours, deps.clock.now())) return nextOpening(hours, deps.clock.now());
+  const situation = await situationOf(deps, request, incident);
+  if (isRefusal(situation)) return "soon";
+  const notified = request.asked?.userIds ?? [];
+  const people = await choose(deps, request, { ...situation, notified, isReminder: false });
+  if (people.length === 0) return null;
+  const event = { kind: "call", version: request.version, people } as const;
+  await transition(
+    deps,
+    request.id,
+    { ...event, ...urgencyOf(incident) },
+    {
+      also: (tx, next) => remindIfPrivate(tx, next, isRaised ? people : []),
+    },
+  );
+  return null;
+}
+
+/** A private request is in nobody's list of waiting requests. */
+async function remindIfPrivate(tx: Tx, request: Request, people: readonly PersonRef[]): Promise<null> {
+  const isPrivate = request.incident !== undefined && (await tx.incidents.ofPrivate([request.id])).size > 0;
+  if (isPrivate) await remindDirectly(tx, request, people);
+  return null;
+}
+
+/** The requester's one reminder. Returns who got it. A refusal does not use it up. */
+export async function remind(deps: Deps, request: Request, by: Person): Promise<readonly PersonRef[] | Refusal> {
+  const wrong = checkRemind(request, by, deps.clock.now());
+  if (wrong !== null) return wrong;
+  const situation = await situationOf(deps, request, await incidentOf(deps, request));
+  if (isRefusal(situation)) return situation;
+  const notified = request.asked?.userIds ?? [];
+  const people = await choose(deps, request, { ...situation, notified, isReminder: true });
+  if (people.length === 0)
+    return refuse(
+      "unreachable-quorum",
+      `The bot knows of nobody to remind of ${request.id}.`,
+      `To see whose approval it needs: \`/ops why ${request.id}\``,
+    );
+  const event = { kind: "call", version: request.version, people, by } as const;
+  const done = await transition(deps, request.id, event, { also: (tx, next) => remindIfPrivate(tx, next, people) });
+  return isRefusal(done) ? done : people;
+}
+
+/** More requests than this do not wait at once. The oldest of them would be reached by their escalation levels. */
+const maxWaiting = 500;
+
+/** In the transaction that stores the incident, so that a crash loses no call. */
+export async function callIfRaised(deps: Deps, tx: Tx, before: Incident | null, after: Incident): Promise<void> {
+  if (!isUrgent(after) || (isUrgent(before) && before?.merged.length === after.merged.length)) return;
+  for (const request of await tx.requests.list({ states: ["planned", "pending"], limit: maxWaiting })) {
+    const isIts = [after.id, ...after.merged].includes(incidentIdOf(request) ?? "") || isAboutService(after, request);
+    if (!isIts) continue;
+    const id = escalationJobId(request, `raised-${after.id}-${after.revision}`);
+    await tx.jobs.put({ id, kind: "remind", request: request.id, dueAt: deps.clock.now() });
+  }
+}

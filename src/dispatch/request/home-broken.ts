@@ -1,0 +1,120 @@
+// Finds what App Home shows as broken: unhealthy workloads and firing alerts, as far as the person may read them.
+
+import { decidePolicy } from "../../approvals/policy/policy.ts";
+import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
+import { bold, code, type Part, type Piece, time } from "../../core/messages/message.ts";
+import { buttonRow } from "../../core/messages/notice.ts";
+import type { Person } from "../../core/person.ts";
+import type { Overview, UnhealthyPod, WorkloadRow } from "../../core/ports/clusters.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import { checkEverAllowed } from "../decide/ever-allowed.ts";
+import type { Deps } from "../deps.ts";
+import { readAs } from "../handle-read.ts";
+import type { CommandDeps } from "../handling.ts";
+import { exactTarget, invoke } from "../parse/invoke.ts";
+import { parse } from "../parse/parse.ts";
+import { questionOfRead } from "../plan/question.ts";
+
+const maxWorkloads = 5;
+const maxAlerts = 3;
+/** What waits for the person must be shown also while a cluster or Alertmanager hangs. */
+const timeoutMs = 2_000;
+
+export async function brokenParts(handling: CommandDeps, person: Person): Promise<readonly Part[]> {
+  const { clusters, clock } = handling.deps;
+  const over = new AbortController();
+  const late = clock.wait(timeoutMs, over.signal).then(() => null);
+  const inEach = <T>(read: (cluster: string) => Promise<T>): Promise<readonly (T | null)[]> =>
+    Promise.all(clusters.all().map(({ name }) => Promise.race([read(name), late])));
+  const [workloads, alerts] = await Promise.all([
+    inEach((cluster) => workloadRows(handling, person, cluster)),
+    inEach((cluster) => alertRows(handling, person, cluster)),
+  ]).finally(() => over.abort());
+  // One Alertmanager may serve several clusters.
+  const firing = new Map(alerts.flatMap((rows) => rows ?? []).map((row) => [JSON.stringify(row), row]));
+  return [
+    ...firstOf(
+      workloads.flatMap((rows) => rows ?? []),
+      maxWorkloads,
+      "status",
+    ),
+    ...firstOf([...firing.values()], maxAlerts, "alerts"),
+    ...(workloads.includes(null) ? [unread("Not all clusters answered", "status")] : []),
+    ...(alerts.includes(null) ? [unread("Alerts could not be read", "alerts")] : []),
+  ];
+}
+
+type Row = readonly Piece[];
+
+const unread = (says: string, verb: string): Piece => ({ kind: "small", text: [`${says}: `, code(`/ops ${verb}`)] });
+
+function firstOf(rows: readonly Row[], max: number, verb: string): readonly Piece[] {
+  return [...rows.slice(0, max).flat(), ...(rows.length > max ? [unread(`And ${rows.length - max} more`, verb)] : [])];
+}
+
+/** Asks the policy as if the person had typed the verb with this object. */
+export function mayRead(deps: Deps, person: Person, verb: string, object: ObjectRef): boolean {
+  const action = deps.verbs.get(verb);
+  if (action === undefined) return false;
+  const target: Target = { kind: "object", object };
+  const invocation = { verb, args: { target: exactTarget(target) ?? "" } };
+  const asked = { person, now: deps.clock.now(), dryRun: false };
+  const question = questionOfRead(deps.clusters, { action, invocation, args: {}, targets: { target } }, asked);
+  return decidePolicy(deps.policy(), question).kind !== "deny";
+}
+
+/** From the watch caches, which show only what the person may list. Null while they know nothing of the cluster. */
+async function workloadRows(handling: CommandDeps, person: Person, cluster: string): Promise<readonly Row[] | null> {
+  const { deps } = handling;
+  const status = deps.verbs.get("status");
+  if (status === undefined || checkEverAllowed(deps, status, person) !== null) return [];
+  const overview = await handling.portsFor(person, status).clusters.get(cluster)?.lookOver({ kind: "cluster" });
+  if (overview === null) return null;
+  if (overview === undefined || isRefusal(overview)) return [];
+  return overview.workloads
+    .filter((row) => isBroken(row, overview) && mayRead(deps, person, "status", row.object))
+    .map((row): Row => {
+      const { object, ready, desired, health } = row;
+      const reason = troubledPodOf(row, overview)?.reason ?? health;
+      const name = `${deps.clusters.all().length > 1 ? `${cluster}:` : ""}${object.namespace}/${object.name}`;
+      const age = overview.live ? [] : [" (as of ", time(overview.asOf), ")"];
+      const why = { action: "run-command", label: "Why?", value: `diagnose ${fullName(object)}` } as const;
+      return [
+        {
+          kind: "text",
+          icon: "warn",
+          text: [bold(name), `: ${oneLine(reason, 80)}, ${ready} of ${desired} pods ready`, ...age],
+        },
+        ...buttonRow(mayRead(deps, person, "diagnose", object) ? [why] : []),
+      ];
+    });
+}
+
+/** A rollout that is under way is broken only if its pods are in trouble. */
+function isBroken(row: WorkloadRow, overview: Overview): boolean {
+  const { health } = row;
+  if (health === "stuck" || health === "degraded") return true;
+  return (health === "progressing" || health === "paused") && troubledPodOf(row, overview) !== undefined;
+}
+
+function troubledPodOf({ object }: WorkloadRow, { troubled }: Overview): UnhealthyPod | undefined {
+  const name = `${object.kind.kind}/${object.name}`;
+  return troubled.find(({ namespace, workload }) => namespace === object.namespace && workload === name);
+}
+
+/** The rows of the verb `alerts`, so its rules hold. Null if Alertmanager does not answer. */
+async function alertRows(handling: CommandDeps, person: Person, cluster: string): Promise<readonly Row[] | null> {
+  const { deps } = handling;
+  if (deps.systems.instances("alertmanager").length === 0) return [];
+  const parsed = parse(`alerts --cluster ${cluster}`, deps.verbs);
+  if (isRefusal(parsed) || checkEverAllowed(deps, parsed.action, person) !== null) return [];
+  const ports = handling.portsFor(person, parsed.action);
+  const invoked = await invoke(ports.clusters, parsed, { objects: [], cluster: null, namespace: null });
+  if (isRefusal(invoked)) return [];
+  const commandContext = { person, channelId: "", requestedAt: deps.clock.now() };
+  const answer = await readAs(handling, { person, ports, invoked, commandContext });
+  if (isRefusal(answer)) return answer.code.startsWith("target-") ? null : [];
+  return answer.parts.flatMap((part) => (part.kind === "list" ? part.rows : []));
+}

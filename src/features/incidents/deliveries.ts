@@ -1,0 +1,17 @@
+// Tells a listener in this process that Alertmanager has called a webhook.
+import type { Store } from "../../core/ports/store.ts";
+import type { SentAlert } from "../../core/records/alert.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+
+type Listener = (delivered: readonly SentAlert[]) => void;
+
+/** Only the replica that watches has one. It finds what another replica received at its next poll. */
+const listeners = new WeakMap<Store, Listener>();
+
+export function onDelivery({ store }: Deps, listener: Listener): void {
+  listeners.set(store, listener);
+}
+
+export function announceDelivery({ store }: Deps, delivered: readonly SentAlert[]): void {
+  listeners.get(store)?.(delivered);
+}

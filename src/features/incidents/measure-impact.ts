@@ -1,0 +1,124 @@
+// Measures the impact of an ongoing incident, keeps its figures present, and announces a recovery or a relapse.
+
+import { isDeepStrictEqual } from "node:util";
+import type { Message } from "../../core/messages/message.ts";
+import type { Picture } from "../../core/messages/picture.ts";
+import { plotFile } from "../../core/messages/plot-file.ts";
+import { type Incident, isOngoing, serviceText } from "../../core/records/incident.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { hourMs, minuteMs } from "../../core/time/duration.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
+import { type Judged, judgeLook, type Look } from "./model/impact/judge.ts";
+import { type MetricReading, metricCandidates, readMetric, troubledMetric } from "./model/impact/metric.ts";
+import { recoveryMessage, relapseMessage } from "./model/impact/text.ts";
+import { incidentPicture, pictureIn } from "./model/plot.ts";
+import { overIncident, plotText } from "./model/report/plots.ts";
+import type { IncidentStep } from "./model/step.ts";
+import { evidenceKey, isMeasurable, measureJobId } from "./model/tasks.ts";
+import { readForIncident } from "./read-for.ts";
+import { changeIncident } from "./record/store-step.ts";
+import { reportFacts } from "./reports/gather.ts";
+import type { TaskHandler } from "./task-handler.ts";
+
+const lookEveryMs = minuteMs;
+/** While a recovery or a relapse has not lasted long enough yet, and just after a change. */
+const closeLookEveryMs = 15_000;
+/** When nothing has happened in the incident for `quietAfterMs`. */
+const rareLookEveryMs = 5 * minuteMs;
+const quietAfterMs = 6 * hourMs;
+/** The time before the incident says what is usual. */
+const baselineMs = 30 * minuteMs;
+/** `metrics` then still gives a value every 45 seconds. */
+const maxPlotMs = 3 * hourMs;
+
+export const measureImpact: TaskHandler = async (handling, incident, job) => {
+  const { deps } = handling;
+  if (!isOngoing(incident) || job.id !== measureJobId(incident)) return undefined;
+  // The job stays, because one that is put while it ends would be lost.
+  if (!isMeasurable(incident)) return { againAt: deps.clock.now() + lookEveryMs };
+  const { picture, ...look } = await lookAt(handling, incident);
+  const judged = judgeLook(incident.measured, look);
+  if (!isDeepStrictEqual(judged.measured, incident.measured)) await store(deps, incident, judged, picture);
+  const now = deps.clock.now();
+  const quietMs = now - Math.max(incident.changedAt, incident.openedAt);
+  const isClose = (judged.dueAt !== undefined && judged.dueAt < now + 2 * minuteMs) || quietMs < minuteMs;
+  return { againAt: now + (isClose ? closeLookEveryMs : quietMs < quietAfterMs ? lookEveryMs : rareLookEveryMs) };
+};
+
+/** A refusal counts as missing data. */
+async function readQuietly(handling: CommandDeps, incident: Incident, command: string): Promise<Message | null> {
+  const read = await readForIncident(handling, incident, command, { isRoutine: true });
+  return isRefusal(read) ? null : read;
+}
+
+async function lookAt(handling: CommandDeps, incident: Incident): Promise<Look & { readonly picture?: Picture }> {
+  const { service } = incident;
+  const at = handling.deps.clock.now();
+  const [status, metric] = await Promise.all([
+    service?.name ? readQuietly(handling, incident, `status ${serviceText(service)}`) : null,
+    lookAtMetric(handling, incident),
+  ]);
+  return { at, pods: status?.pods ?? null, ...metric };
+}
+
+/** Once a metric has shown the trouble, only that metric can show its end. */
+async function lookAtMetric(
+  handling: CommandDeps,
+  incident: Incident,
+): Promise<{ readonly reading: MetricReading | null; readonly picture?: Picture }> {
+  const known = incident.measured?.metric ?? null;
+  if (known !== null) {
+    const picture = await plotOf(handling, incident, known.query);
+    return { reading: readMetric(known, picture, incident), ...(picture && { picture }) };
+  }
+  // After a recovery of the pods, a metric without a clear present value would add nothing.
+  const recoveredAt = incident.measured?.recoveredAt ?? null;
+  for (const candidate of metricCandidates(incident)) {
+    const picture = await plotOf(handling, incident, candidate.query);
+    const metric = picture === undefined ? null : troubledMetric(candidate, picture, incident);
+    if (picture === undefined || metric === null) continue;
+    const reading = readMetric(metric, picture, incident);
+    if (recoveredAt === null || reading.run !== null) return { reading, picture };
+  }
+  return { reading: null };
+}
+
+async function plotOf(handling: CommandDeps, incident: Incident, query: string): Promise<Picture | undefined> {
+  const { systems, clock } = handling.deps;
+  if (systems.gauges().length === 0) return undefined;
+  // With a multiple of four minutes, the last value of the plot is that of now.
+  const minutes = 4 * Math.ceil(Math.min(maxPlotMs, clock.now() - incident.startedAt + baselineMs) / (4 * minuteMs));
+  const read = await readQuietly(handling, incident, `metrics ${query} --since ${minutes}m`);
+  // A server warns when a part of its data is missing.
+  const isPartial = read?.parts.some((part) => part.kind === "text" && part.icon === "warn");
+  return read === null || isPartial ? undefined : pictureIn(read);
+}
+
+async function store(deps: Deps, seen: Incident, { measured, news }: Judged, read: Picture | undefined): Promise<void> {
+  if (measured === undefined) return;
+  const picture = news === undefined || read === undefined ? null : await marked(deps, { ...seen, measured }, read);
+  await changeIncident(deps, { id: seen.id, actor: null }, (stored): IncidentStep | null => {
+    // Meanwhile it may have ended, moved or got another service, or another replica has stored its own look.
+    if (!isOngoing(stored) || evidenceKey(stored) !== evidenceKey(seen)) return null;
+    if (!isDeepStrictEqual(stored.measured, seen.measured)) return null;
+    const incident = { ...stored, measured };
+    if (news === undefined) return { incident };
+    const { recoveredAt } = measured;
+    const said =
+      recoveredAt === null ? relapseMessage(incident, measured) : recoveryMessage(incident, measured, recoveredAt);
+    const pictures = picture === null ? [] : [picture];
+    return {
+      incident: { ...incident, changedAt: deps.clock.now() },
+      happened: [{ kind: "evidence", text: said.summary, pictures }],
+      says: [{ ...said, attachments: pictures.map((one) => plotFile(one, plotText(one, one.zone))) }],
+    };
+  });
+}
+
+/** With the releases, the changes and the recovery. */
+async function marked(deps: Deps, incident: Incident, read: Picture): Promise<Picture> {
+  const facts = await reportFacts(deps, incident);
+  const metric = incident.measured?.metric?.query ?? null;
+  return overIncident(incidentPicture(read, incident, { metric, zone: facts.zone }), facts);
+}

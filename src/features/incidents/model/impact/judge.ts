@@ -1,0 +1,76 @@
+// Decides from one look at a metric and the pods whether an incident's service has recovered, or fails again.
+
+import type { PodsSeen } from "../../../../core/messages/message.ts";
+import type { ImpactMetric, MeasuredImpact } from "../../../../core/records/incident-impact.ts";
+import { minuteMs } from "../../../../core/time/duration.ts";
+import type { MetricReading } from "./metric.ts";
+
+export interface Look {
+  readonly at: number;
+  /** null if no metric has shown the trouble. */
+  readonly reading: MetricReading | null;
+  readonly pods: PodsSeen | null;
+}
+
+export interface Judged {
+  /** undefined as long as no trouble was seen. */
+  readonly measured: MeasuredImpact | undefined;
+  readonly news?: "recovery" | "relapse";
+  /** When there will be news if nothing changes. */
+  readonly dueAt?: number;
+}
+
+/** A rate is a mean over minutes already. A pod that crashes may be ready for a while in between. */
+const holdMs = { metric: 30_000, pods: 2 * minuteMs };
+const maxHoldMs = 30 * minuteMs;
+
+/** After each relapse a recovery must last four times as long, so that a service that flaps causes few messages. */
+const recoveryHold = (of: keyof typeof holdMs, relapses: number): number =>
+  Math.min(maxHoldMs, holdMs[of] * 4 ** relapses);
+
+export function judgeLook(before: MeasuredImpact | undefined, look: Look): Judged {
+  if (look.reading !== null) return byMetric(before, look.reading, look);
+  return before === undefined && look.pods?.state !== "failing" ? { measured: undefined } : byPods(before, look);
+}
+
+const unseen = { recoveredAt: null, relapses: 0 };
+
+function byMetric(before: MeasuredImpact | undefined, { metric, run }: MetricReading, { at, pods }: Look): Judged {
+  const { recoveredAt, relapses } = before ?? unseen;
+  // Pods that are down report no errors.
+  const down = pods?.ready === 0 ? pods : null;
+  const measured = { recoveredAt, relapses, metric, pods: down };
+  const quiet = { measured: { ...measured, metric: steady(before?.metric ?? null, metric) } };
+  if (down !== null) return recoveredAt === null ? quiet : relapse(measured);
+  if (run === null || run.isGood === (recoveredAt !== null)) return quiet;
+  const dueAt = run.since + (run.isGood ? recoveryHold("metric", relapses) : holdMs.metric);
+  if (at < dueAt) return { ...quiet, dueAt };
+  return run.isGood ? { measured: { ...measured, recoveredAt: run.since }, news: "recovery" } : relapse(measured);
+}
+
+function byPods(before: MeasuredImpact | undefined, { at, pods }: Look): Judged {
+  const { recoveredAt, relapses } = before ?? unseen;
+  const measured = { recoveredAt, relapses, metric: null, pods };
+  if (recoveredAt !== null) return pods?.state === "failing" ? relapse(measured) : { measured };
+  if (pods === null) return { measured: { ...before, ...measured } };
+  if (pods.state !== "ready") return { measured };
+  const readySince = before?.readySince ?? at;
+  const dueAt = readySince + recoveryHold("pods", relapses);
+  if (at < dueAt) return { measured: { ...measured, readySince }, dueAt };
+  return { measured: { ...measured, recoveredAt: readySince }, news: "recovery" };
+}
+
+const relapse = (measured: MeasuredImpact): Judged => ({
+  measured: { ...measured, recoveredAt: null, relapses: measured.relapses + 1 },
+  news: "relapse",
+});
+
+/** Keeps the stored figures while they are about right, since each new one costs a write and an edit in Slack. */
+function steady(before: ImpactMetric | null, now: ImpactMetric): ImpactMetric {
+  if (before === null) return now;
+  const isNear = (one: number | null, other: number | null): boolean =>
+    one === null || other === null
+      ? one === other
+      : Math.abs(one - other) <= Math.max(Math.abs(one), Math.abs(now.good) * (now.kind === "alert" ? 0 : 2.5)) / 10;
+  return isNear(before.value, now.value) && isNear(before.worst, now.worst) ? before : now;
+}

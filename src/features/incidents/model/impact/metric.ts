@@ -1,0 +1,119 @@
+// Chooses the metric that shows an incident's trouble, and reads from its plot whether the trouble lasts.
+
+import type { Picture } from "../../../../core/messages/picture.ts";
+import { type Incident, serviceText } from "../../../../core/records/incident.ts";
+import type { ImpactMetric } from "../../../../core/records/incident-impact.ts";
+import { plottedOf, queryToPlot } from "../alerts.ts";
+import { isOfOwnAlert } from "../diagnosed-targets.ts";
+
+export type MetricCandidate = Pick<ImpactMetric, "query" | "kind" | "alert" | "isLow"> & {
+  readonly threshold?: number;
+};
+
+/** The best first: what the diagnosis plotted, the service's errors, the alert's query. */
+export function metricCandidates(incident: Incident): readonly MetricCandidate[] {
+  const { service, diagnosed } = incident;
+  const kinds = diagnosed?.metric === "latency" ? (["latency", "errors"] as const) : (["errors"] as const);
+  const named = service?.name ? kinds.map((kind) => ({ kind, query: `${kind} ${serviceText(service)}` })) : [];
+  return [...named.map((one) => ({ ...one, isLow: false })), ...alertCandidate(incident)];
+}
+
+function alertCandidate(incident: Incident): readonly MetricCandidate[] {
+  const { alert, service } = incident;
+  const rule = isOfOwnAlert(incident) ? queryToPlot(alert, service) : null;
+  if (alert === null || rule === null) return [];
+  const { query, bounds } = plottedOf(rule);
+  // The series of kube-state-metrics about a pod end with the pod, and the pods say the same.
+  if (bounds[0] === undefined || /\bkube_pod_/.test(query)) return [];
+  const isLow = rule.slice(query.length).includes("<");
+  return [{ kind: "alert", query, alert: alert.name, isLow, threshold: bounds[0].value }];
+}
+
+interface Point {
+  readonly at: number;
+  /** The worst of all series. */
+  readonly value: number;
+  readonly series: number;
+}
+
+const worstOf = (values: readonly number[], isLow: boolean): number => (isLow ? Math.min : Math.max)(...values);
+
+/** An alert's query may cover many services. Series that name this one count alone. */
+function pointsOf({ series }: Picture, { service }: Incident, isLow: boolean): readonly Point[] {
+  const own = series.filter(({ name }) => name.split(/[^\w.-]+/).includes(service?.name ?? "?"));
+  const known = (own.length > 0 ? own : series).flatMap(({ points }) =>
+    points.flatMap(([at, value]) => (value === null ? [] : [{ at, value }])),
+  );
+  return [...Map.groupBy(known, ({ at }) => at)]
+    .map(([at, all]) => {
+      const values = all.map(({ value }) => value);
+      return { at, value: worstOf(values, isLow), series: values.length };
+    })
+    .toSorted((a, b) => a.at - b.at);
+}
+
+/** What happened before an incident was reopened is no trouble of now. */
+const troubleFrom = ({ startedAt, declaredAt, openedAt }: Incident): number =>
+  openedAt > declaredAt ? openedAt : startedAt;
+
+type Limits = Pick<ImpactMetric, "bad" | "good">;
+
+/** Trouble is what `diagnose` calls a symptom, or what an alert fires for. null: nothing says what is normal. */
+function limitsOf({ kind, threshold }: MetricCandidate, { bounds }: Picture, usual: number | undefined): Limits | null {
+  if (threshold !== undefined) return { bad: threshold, good: threshold };
+  const alertAt = bounds[0]?.value ?? Number.POSITIVE_INFINITY;
+  // If the trouble began before the plot, its first values are not the usual ones.
+  const calm = usual !== undefined && usual < Math.min(alertAt, kind === "errors" ? 0.1 : alertAt) ? usual : undefined;
+  if (kind === "latency" && calm === undefined) return bounds.length === 0 ? null : { bad: alertAt, good: alertAt };
+  const [least, most] = kind === "errors" ? [0.02, 0.2] : [0.25, Number.POSITIVE_INFINITY];
+  const bad = Math.min(alertAt, most, Math.max(least, 3 * (calm ?? 0)));
+  return { bad, good: Math.min(bad, Math.max(least / 2, 2 * (calm ?? 0))) };
+}
+
+const isBeyond = (value: number, limit: number, isLow: boolean): boolean => (isLow ? value < limit : value > limit);
+
+/** null if the plot shows no trouble during the incident. */
+export function troubledMetric(candidate: MetricCandidate, picture: Picture, incident: Incident): ImpactMetric | null {
+  const { threshold: _, ...named } = candidate;
+  const { isLow } = candidate;
+  const points = pointsOf(picture, incident, isLow);
+  // An alert fires some minutes after the trouble began, so the earlier half says what is usual.
+  const before = points.filter(({ at }) => at < incident.startedAt).map(({ value }) => value);
+  const calm = before.slice(0, Math.ceil(before.length / 2)).toSorted((a, b) => a - b);
+  const limits = limitsOf(candidate, picture, calm[Math.floor(calm.length / 2)]);
+  if (limits === null) return null;
+  const bad = points.filter(({ at, value }) => at >= troubleFrom(incident) && isBeyond(value, limits.bad, isLow));
+  const last = bad.at(-1);
+  // One value alone may be chance.
+  if (last === undefined || bad.length < 2) return null;
+  return { ...named, ...limits, unit: picture.unit, series: last.series, worst: last.value, value: null };
+}
+
+export interface MetricReading {
+  readonly metric: ImpactMetric;
+  /** Since when all values are normal, or all are trouble. null if the present one is neither, or is missing. */
+  readonly run: { readonly isGood: boolean; readonly since: number } | null;
+}
+
+/** A plot has a value at least this often. */
+const maxStepMs = 60_000;
+
+/** A gap is no recovery: a service that is down may report nothing. */
+export function readMetric(metric: ImpactMetric, picture: Picture | undefined, incident: Incident): MetricReading {
+  const { isLow, bad, good } = metric;
+  const points = picture === undefined ? [] : pointsOf(picture, incident, isLow);
+  const during = points.filter(({ at }) => at >= troubleFrom(incident)).map(({ value }) => value);
+  const worst = worstOf([metric.worst, ...during], isLow);
+  const known = points.filter(({ value, series }) => series >= metric.series || isBeyond(value, bad, isLow));
+  const last = known.at(-1);
+  if (last === undefined || last.at < (picture?.untilMs ?? 0) - maxStepMs)
+    return { metric: { ...metric, worst, value: null }, run: null };
+  const isGood = !isBeyond(last.value, good, isLow);
+  const isAlike = ({ value }: Point) => (isGood ? !isBeyond(value, good, isLow) : isBeyond(value, bad, isLow));
+  const first = known.findLast((_, index) => {
+    const [earlier, one] = [known[index - 1], known[index]];
+    return earlier === undefined || !isAlike(earlier) || (one?.at ?? 0) - earlier.at > maxStepMs;
+  });
+  const run = isAlike(last) ? { isGood, since: (first ?? last).at } : null;
+  return { metric: { ...metric, worst, value: last.value }, run };
+}

@@ -1,0 +1,87 @@
+// Words an incident's measured impact: the present figure, and the worst one as past.
+
+import type { Message, PodsSeen } from "../../../../core/messages/message.ts";
+import { bold, message, person, time } from "../../../../core/messages/message.ts";
+import { buttonRow } from "../../../../core/messages/notice.ts";
+import type { Incident } from "../../../../core/records/incident.ts";
+import type { ImpactMetric, MeasuredImpact } from "../../../../core/records/incident-impact.ts";
+import { valueText } from "../../../../core/text/value-text.ts";
+import { commandButton, updateButton } from "../message-parts.ts";
+
+const wordings: Readonly<
+  Record<ImpactMetric["kind"], Readonly<Record<"now" | "back" | "past", (value: string, alert?: string) => string>>>
+> = {
+  errors: {
+    now: (value) => `${value} of requests fail`,
+    back: (value) => `Errors are back at ${value}`,
+    past: (value) => `At the peak, ${value} of requests failed`,
+  },
+  latency: {
+    now: (value) => `One of 20 requests takes over ${value}`,
+    back: (value) => `Response times are back at ${value}`,
+    past: (value) => `At the peak, one of 20 requests took over ${value}`,
+  },
+  alert: {
+    now: (value, alert) => `The value of alert ${alert} is ${value}`,
+    back: (value, alert) => `The value of alert ${alert} is back at ${value}`,
+    past: (value, alert) => `At its worst, the value of alert ${alert} was ${value}`,
+  },
+};
+
+const worded = ({ kind, unit, alert }: ImpactMetric, how: "now" | "back" | "past", value: number): string =>
+  wordings[kind][how](valueText(value, unit), alert);
+
+function podsText({ ready, desired, reason }: PodsSeen): string {
+  if (desired === 0) return "It is scaled to 0";
+  return `${ready} of ${desired} pods ${desired === 1 ? "is" : "are"} ready${reason === null ? "" : ` (${reason})`}`;
+}
+
+/** One sentence without a full stop. */
+export function presentText({ metric, pods, recoveredAt }: MeasuredImpact): string {
+  if (pods !== null) return recoveredAt !== null && pods.state === "ready" ? `${podsText(pods)} again` : podsText(pods);
+  if (metric === null) return "The pods can't be read now";
+  if (metric.value === null) return "There are no present figures";
+  const isBack = recoveredAt !== null && (metric.isLow ? metric.value >= metric.bad : metric.value <= metric.bad);
+  return worded(metric, isBack ? "back" : "now", metric.value);
+}
+
+/** One sentence without a full stop. null without a metric. */
+export const pastText = ({ metric }: MeasuredImpact): string | null =>
+  metric === null ? null : worded(metric, "past", metric.worst);
+
+/** The present, then the worst if that is clearly past. Without the last full stop. */
+export function impactText(measured: MeasuredImpact): string {
+  const { metric, pods } = measured;
+  const isAtWorst =
+    metric === null ||
+    (pods === null && metric.value !== null && Math.abs(metric.worst - metric.value) <= Math.abs(metric.worst) / 10);
+  return isAtWorst ? presentText(measured) : `${presentText(measured)}. ${pastText(measured)}`;
+}
+
+const byPods = "Judged by the pods: no metric that the bot can read shows this trouble.";
+
+export function recoveryMessage({ id, state, alerts }: Incident, measured: MeasuredImpact, at: number): Message {
+  const [present, past] = [presentText(measured), pastText(measured)];
+  const next =
+    state === "open"
+      ? commandButton("Mark as mitigated", `incident mitigate ${id}`)
+      : commandButton("Resolve", `incident resolve ${id}`);
+  const firing = alerts.firing === 0 ? "" : ` Alerts that still fire: ${alerts.firing}.`;
+  return message(`${present}. ${past === null ? byPods : `${past}.`}`, [
+    { kind: "text", icon: "ok", text: [bold(present), " since ", time(at), "."] },
+    { kind: "small", text: [`${past === null ? byPods : `${past}.`}${firing}`] },
+    ...buttonRow([{ ...next, style: "primary" }]),
+  ]);
+}
+
+export function relapseMessage(incident: Incident, measured: MeasuredImpact): Message {
+  const { id, state, roles } = incident;
+  const present = `${presentText(measured)}.`;
+  const lead = roles.lead === undefined ? [] : [person(roles.lead.userId), " "];
+  const reopen = state === "mitigated" ? [commandButton("Reopen", `incident reopen ${id}`)] : [];
+  return message(`The trouble is back. ${present}`, [
+    { kind: "text", icon: "stop", text: [...lead, bold("The trouble is back."), ` ${present}`] },
+    ...(measured.metric === null ? [{ kind: "small", text: [byPods] } as const] : []),
+    ...buttonRow([...reopen, updateButton(incident)]),
+  ]);
+}

@@ -1,0 +1,52 @@
+// An incident has one plot. This chooses what it shows, and gives it its title, time zone and releases.
+import type { Message } from "../../../core/messages/message.ts";
+import type { Picture } from "../../../core/messages/picture.ts";
+import type { FiredAlert } from "../../../core/records/alert.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import { serviceText } from "../../../core/records/incident.ts";
+import { plottedOf, queryToPlot } from "./alerts.ts";
+
+/** The arguments of `metrics`, the best first: what the diagnosis plotted, the alert's query, the service's errors. */
+export function metricsToPlot({ alert, service, diagnosed }: Incident): readonly string[] {
+  const named = (name: string | undefined) => (name && service?.name ? [`${name} ${serviceText(service)}`] : []);
+  const query = queryToPlot(alert, service);
+  return [
+    ...new Set([...named(diagnosed?.metric), ...(query === null ? [] : [plottedOf(query).query]), ...named("errors")]),
+  ];
+}
+
+/** Its summary would name one moment's value, as in “31% of requests fail”. */
+function alertPlotTitle({ name, namespace, workload }: FiredAlert): string {
+  const words = name
+    .replaceAll(/(?<=[a-z\d])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|_/g, " ")
+    .replaceAll(/\b[A-Z](?=[a-z])/g, (letter) => letter.toLowerCase());
+  const place = [namespace, workload].filter((one) => one !== null).join("/");
+  return place === "" ? `Alert: ${words}` : `${place}: ${words}`;
+}
+
+/** Everybody in an incident's channel sees the same plots, so they have the incident's time zone and not one person's. */
+export function inZone(said: Message, zone: string): Message {
+  const attachments = said.attachments.map((file) =>
+    file.picture === undefined ? file : { ...file, picture: { ...file.picture, zone } },
+  );
+  return { ...said, attachments };
+}
+
+export const pictureIn = ({ attachments }: Message): Picture | undefined =>
+  attachments.find(({ picture }) => picture !== undefined)?.picture;
+
+const isRelease = ({ says }: Picture["moments"][number]): boolean => /^release(?: \d+)?$/.test(says);
+
+/** `metric` is what the picture was read by; null for a picture that the channel has seen. Only releases stay marked. */
+export function incidentPicture(
+  picture: Picture,
+  { alert, diagnosed }: Incident,
+  { metric, zone }: { readonly metric: string | null; readonly zone: string },
+): Picture {
+  const rule = plottedOf(alert?.query ?? "");
+  const own = alert !== null && metric === rule.query ? { title: alertPlotTitle(alert), bounds: rule.bounds } : {};
+  const releases = [...picture.moments.filter(isRelease), ...(diagnosed?.releases ?? [])].filter(
+    ({ atMs }) => atMs >= picture.fromMs && atMs <= picture.untilMs,
+  );
+  return { ...picture, ...own, zone, moments: [...new Map(releases.map((one) => [one.says, one])).values()] };
+}

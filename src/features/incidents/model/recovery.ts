@@ -1,0 +1,39 @@
+// Reads from an incident's plot whether its values came back to normal, and when.
+import type { Line, Picture } from "../../../core/messages/picture.ts";
+
+/** "unseen": the plot shows no trouble, so it can't show its end. */
+export type Recovery = { readonly at: number } | "not-yet" | "unseen";
+
+/** Without a threshold, trouble is this many times further from the usual value than anything before it. */
+const timesNoise = 5;
+/** And it is over when no more than this part of it is left. */
+const partLeft = 0.1;
+const minUsualValues = 3;
+
+/** With several lines, the last one to recover counts. */
+export function recoveryIn({ series, bounds }: Picture, startedAt: number): Recovery {
+  const all = series.map((line) => recoveryOf(line, startedAt, bounds[0]?.value));
+  if (all.includes("not-yet")) return "not-yet";
+  const times = all.flatMap((one) => (typeof one === "string" ? [] : [one.at]));
+  return times.length === 0 ? "unseen" : { at: Math.max(...times) };
+}
+
+/** A gap is no recovery: a service that is down may report nothing. */
+function recoveryOf({ points }: Line, startedAt: number, threshold: number | undefined): Recovery {
+  const known = points.flatMap(([at, value]) => (value === null ? [] : [{ at, value }]));
+  const during = known.filter(({ at }) => at >= startedAt);
+  const before = known.filter(({ at }) => at < startedAt).map(({ value }) => value);
+  // An alert fires some minutes after the trouble began, so the earlier half says what is usual.
+  const calm = before.slice(0, Math.ceil(before.length / 2)).toSorted((a, b) => a - b);
+  const usual = calm[Math.floor(calm.length / 2)];
+  if (usual === undefined || calm.length < minUsualValues) return "unseen";
+  const off = (value: number): number => Math.abs(value - usual);
+  const worst = Math.max(0, ...during.map(({ value }) => off(value)));
+  const isClear = worst > timesNoise * Math.max(...calm.map(off)) && worst > Math.abs(usual) * 0.9;
+  const isBad = (value: number): boolean =>
+    threshold === undefined ? isClear && off(value) > worst * partLeft : value > threshold !== usual > threshold;
+  const last = during.findLastIndex(({ value }) => isBad(value));
+  if (last === -1) return "unseen";
+  const next = during[last + 1];
+  return next === undefined ? "not-yet" : { at: next.at };
+}

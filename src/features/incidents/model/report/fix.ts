@@ -1,0 +1,25 @@
+// Finds the change that probably ended an incident's trouble.
+import type { Incident } from "../../../../core/records/incident.ts";
+import type { Recovery } from "../recovery.ts";
+import type { MadeChange, ReportedRequest } from "./facts.ts";
+
+export type ReportedChange = ReportedRequest & { readonly change: MadeChange };
+
+/** What was changed before the incident was reopened did not fix it. */
+export function changesIn(deeds: readonly ReportedRequest[], { openedAt }: Incident): readonly ReportedChange[] {
+  return deeds
+    .filter((deed): deed is ReportedChange => deed.change !== undefined && deed.change.at >= openedAt)
+    .toSorted((a, b) => a.change.at - b.change.at);
+}
+
+/** The last change before the trouble ended, by the plot or else by people's word. One of the service itself comes first. */
+export function fixAmong(
+  deeds: readonly ReportedRequest[],
+  incident: Incident,
+  recovery: Recovery,
+): ReportedChange | undefined {
+  if (recovery === "not-yet") return undefined;
+  const until = recovery === "unseen" ? (incident.mitigatedAt ?? incident.endedAt) : recovery.at;
+  const before = changesIn(deeds, incident).filter(({ change }) => until !== null && change.at <= until);
+  return before.findLast(({ change }) => change.isOfService) ?? before.at(-1);
+}

@@ -1,0 +1,69 @@
+// The three sentences that begin an incident report: what broke, why, and what fixed it. None claims more than is known.
+import { serviceText } from "../../../../core/records/incident.ts";
+import { zonedText } from "../message-parts.ts";
+import { diagnosisOf, entriesOf, lineMaker, type ReportFacts } from "./facts.ts";
+import { changesIn, fixAmong, type ReportedChange } from "./fix.ts";
+import type { ReportLine } from "./markdown.ts";
+import { recoveryOver } from "./plots.ts";
+
+const ended = (text: string): string => (/[.!?]$/.test(text) ? text : `${text}.`);
+
+export function summaryLines(facts: ReportFacts): readonly ReportLine[] {
+  const { incident, zone } = facts;
+  const { title, service, startedAt } = incident;
+  const line = lineMaker(facts);
+  const where = service === null ? "" : ` (${serviceText(service).replace(/[:/]$/, "")})`;
+  return [
+    ...line(
+      "What broke",
+      `${title.replace(/\.$/, "")}${where}, from ${zonedText(startedAt, zone)}.`,
+      entriesOf(facts, "declared")[0],
+    ),
+    ...whyLine(facts),
+    ...fixLine(facts),
+  ];
+}
+
+function whyLine(facts: ReportFacts): readonly ReportLine[] {
+  const { incident } = facts;
+  const { cause, drill } = incident;
+  const line = lineMaker(facts);
+  if (drill !== undefined) return line("Why", `It was a drill, whose fault was requested in ${drill.request}.`);
+  if (cause === null) return line("Why", "Not known: the bot found no cause.");
+  return line("Why (guess)", ended(cause), diagnosisOf(facts, incident));
+}
+
+function fixLine(facts: ReportFacts): readonly ReportLine[] {
+  const { incident, deeds, plots, zone } = facts;
+  const line = lineMaker(facts);
+  const recovery = recoveryOver(plots[0]?.picture, incident);
+  const normal = typeof recovery === "string" ? null : `the plot is back to normal at ${zonedText(recovery.at, zone)}`;
+  const about = (label: string, { request, url }: ReportedChange, text: string): readonly ReportLine[] => [
+    { label, text, sources: [{ request, url }] },
+  ];
+  const label = "What fixed it";
+  const fix = fixAmong(deeds, incident, recovery);
+  const said = entriesOf(facts, "state").findLast(({ at, text }) => at >= incident.openedAt && comment.test(text));
+  // People know better than a guess at a change of something else.
+  if (said !== undefined && incident.state !== "open" && fix?.change.isOfService !== true)
+    return line(label, ended(`${said.by?.name ?? "Somebody"} wrote: ${comment.exec(said.text)?.[1]}`), said);
+  if (fix !== undefined) {
+    const end = incident.mitigatedAt === null ? "resolved" : "mitigated";
+    const how = normal === null ? `done before the incident was ${end}` : `after which ${normal}`;
+    return about(`${label} (guess)`, fix, `${fix.change.title}, ${how}.`);
+  }
+  if (incident.drill !== undefined && incident.endedAt !== null)
+    return line(label, "No change by the team through the bot: at the end of a drill, the bot undoes its fault.");
+  if (normal !== null) return line(label, `Not known: ${normal}, and no change through the bot came before that.`);
+  const last = changesIn(deeds, incident).at(-1);
+  const verdict =
+    incident.state === "open"
+      ? "Nothing yet: the incident is still open"
+      : `Not known: ${recovery === "not-yet" ? "the plot shows no recovery yet" : "no change through the bot came before its end"}`;
+  return last === undefined
+    ? line(label, `${verdict}.`)
+    : about(label, last, `${verdict}; the last change was “${last.change.title}”.`);
+}
+
+/** The words that somebody typed after `incident mitigate` or `incident resolve`. */
+const comment = / (?:marked it as mitigated|resolved it after [^:]+): (.+)/s;

@@ -1,0 +1,39 @@
+// Posts the plot of an incident's alert, where the diagnosis brought no plot.
+
+import { bold, message } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
+import { plotFile } from "../../core/messages/plot-file.ts";
+import { channelOf } from "../../core/records/incident.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { once } from "./evidence.ts";
+import { plottedOf, queryToPlot } from "./model/alerts.ts";
+import { incidentPicture, pictureIn } from "./model/plot.ts";
+import { plotText } from "./model/report/plots.ts";
+import { lacksPlot } from "./model/tasks.ts";
+import { readForIncident } from "./read-for.ts";
+import type { TaskHandler } from "./task-handler.ts";
+
+export const postAlertPlot: TaskHandler = async (handling, incident) => {
+  const { deps } = handling;
+  const query = queryToPlot(incident.alert, incident.service);
+  if (query === null || !lacksPlot(incident)) return undefined;
+  if (channelOf(incident) === null || deps.systems.gauges().length === 0) return undefined;
+  const metric = plottedOf(query).query;
+  const read = await readForIncident(handling, incident, `metrics ${metric} --since 1h`);
+  const zone = deps.inForce().incidents.timeZone;
+  await once(deps, incident, "plot", (now) => {
+    if (isRefusal(read)) return { incident: now, says: [notice("info", [`The alert has no plot: ${read.message}`])] };
+    const found = pictureIn(read);
+    if (found === undefined) return { incident: now };
+    const picture = incidentPicture(found, now, { metric, zone });
+    const text = `Plot of ${picture.title}`;
+    const warnings = read.parts.filter((part) => part.kind === "text" && part.icon === "warn");
+    const parts = [{ kind: "small", text: ["Plot of ", bold(picture.title)] } as const, ...warnings];
+    return {
+      incident: now,
+      happened: [{ kind: "evidence", text, pictures: [picture] }],
+      says: [message(text, parts, [plotFile(picture, plotText(picture, zone))])],
+    };
+  });
+  return undefined;
+};

@@ -1,0 +1,19 @@
+// The feature for watches: a channel hears of problems, releases, failed jobs, alerts and outside changes.
+import type { Feature } from "../../dispatch/feature.ts";
+import { leadWatches } from "./loop/leader.ts";
+import { mutesPort } from "./notices/mute.ts";
+import { watchesPort } from "./subscriptions/port.ts";
+import { stopInChannel } from "./subscriptions/stop.ts";
+import { watchesRoute } from "./topics/alerts/webhook.ts";
+import { wakeupOf } from "./wake.ts";
+
+export const watchesFeature: Feature = {
+  name: "watches",
+  ports:
+    ({ deps }) =>
+    (person) => ({ watches: watchesPort(deps, person), mutes: mutesPort(deps, person) }),
+  run: leadWatches,
+  serve: (context) => ({ routes: [watchesRoute(context)] }),
+  onUndelivered: stopInChannel,
+  onConfig: async ({ store }) => wakeupOf(store).wake(),
+};

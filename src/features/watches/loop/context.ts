@@ -1,0 +1,56 @@
+// Builds what a topic may use for one check: the cluster and the read verbs, both with the account's rights.
+import { mapAt } from "../../../core/json/json.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import type { CommandDeps } from "../../../dispatch/handling.ts";
+import { mayRead } from "../../../dispatch/names/may-read.ts";
+import { readUnattended } from "../../../dispatch/read-unattended.ts";
+import { selectorMatches } from "../../../kubernetes/selector.ts";
+import type { ActiveWatch, TopicContext } from "../topic.ts";
+import type { Task } from "./tasks.ts";
+
+type Given = Pick<TopicContext, "cluster" | "watches" | "changed" | "notices" | "otherNotices" | "state">;
+
+export function topicContext(handling: CommandDeps, { channelId, account }: Task, given: Given): TopicContext {
+  const { deps } = handling;
+  const { cluster, watches } = given;
+  const { name } = cluster.info;
+  const namespaces = watches.map(({ scope }) => scope.namespace);
+  return {
+    ...given,
+    channelId,
+    account,
+    namespaces: namespaces.includes(null) ? null : [...new Set(namespaces.filter((one) => one !== null))],
+    now: deps.clock.now(),
+    read: (command) => readUnattended(handling, { person: account, channelId, cluster: name }, command),
+    mayRead(verb, namespace) {
+      const place = namespace === null ? { kind: "cluster" as const } : { kind: "namespace" as const, namespace };
+      return mayRead(deps, account, { verb, places: [{ ...place, cluster: name }] });
+    },
+    covers: (object) => covers(cluster, watches, object),
+  };
+}
+
+type Covered = Parameters<TopicContext["covers"]>[0];
+
+async function covers(cluster: Cluster, watches: readonly ActiveWatch[], object: Covered): Promise<boolean> {
+  const scopes = watches
+    .map(({ scope }) => scope)
+    .filter(({ namespace }) => namespace === null || namespace === object.namespace)
+    .filter(
+      ({ workload }) => workload === undefined || (workload.kind === object.kind && workload.name === object.name),
+    );
+  if (scopes.length === 0) return false;
+  if (scopes.some(({ selector }) => selector === undefined)) return true;
+  const labels = object.labels ?? (await labelsIn(cluster, object));
+  return labels !== null && scopes.some(({ selector }) => selectorMatches(selector, labels));
+}
+
+async function labelsIn(cluster: Cluster, object: Covered): Promise<NonNullable<Covered["labels"]> | null> {
+  const kind = await cluster.kindOf(object.kind);
+  const at = { cluster: cluster.info.name, namespace: object.namespace || null, name: object.name };
+  const found = isRefusal(kind) ? kind : await cluster.shared.read({ ...at, kind });
+  // Without an answer the check fails and is tried again: “not covered” could end a notice.
+  if (isRefusal(found) && found.code === "cluster-unreachable") throw new Error(found.message);
+  return found === null || isRefusal(found) ? null : mapAt(found, "metadata", "labels");
+}

@@ -1,0 +1,93 @@
+// Groups the watches into tasks, one for each channel, account, cluster and topic, and keeps what each must look at.
+import type { Person } from "../../../core/person.ts";
+import type { ActiveWatch, Change, Topic } from "../topic.ts";
+
+/** Above this many changes, a check looks at everything. */
+const maxChanges = 2_000;
+
+export interface Task {
+  readonly id: string;
+  readonly channelId: string;
+  readonly cluster: string;
+  readonly topic: Topic;
+  account: Person;
+  watches: readonly ActiveWatch[];
+  /** What changed since its last check, by resource and name. null: anything. */
+  changed: Map<string, Change> | null;
+  dueAt: number;
+  /** How many checks in a row have thrown. */
+  failures: number;
+}
+
+export class Tasks {
+  #tasks = new Map<string, Task>();
+  /** By cluster and topic, then by namespace; "" for the tasks that watch all namespaces. */
+  #byPlace = new Map<string, Map<string, Set<Task>>>();
+  #watches: readonly ActiveWatch[] | null = null;
+
+  all(): Iterable<Task> {
+    return this.#tasks.values();
+  }
+
+  get(id: string): Task | undefined {
+    return this.#tasks.get(id);
+  }
+
+  /** A task whose watches are new or different becomes due. Returns false if these are the watches of the last call. */
+  set(watches: readonly ActiveWatch[], topics: readonly Topic[]): boolean {
+    if (watches === this.#watches) return false;
+    this.#watches = watches;
+    const before = this.#tasks;
+    this.#tasks = new Map();
+    this.#byPlace = new Map();
+    for (const topic of topics) {
+      const ofTopic = watches.filter((one) => one.topics.includes(topic.name));
+      for (const [id, own] of Map.groupBy(ofTopic, (one) => taskId(one, topic)))
+        this.#add(id, topic, own, before.get(id));
+    }
+    return true;
+  }
+
+  /** `namespace` null: all tasks of the topic in the cluster. */
+  at(cluster: string, topic: Topic, namespace: string | null): readonly Task[] {
+    const places = this.#byPlace.get(`${cluster} ${topic.name}`);
+    if (places === undefined) return [];
+    const sets = namespace === null ? [...places.values()] : [places.get(namespace), places.get("")];
+    return [...new Set(sets.flatMap((tasks) => [...(tasks ?? [])]))];
+  }
+
+  #add(id: string, topic: Topic, watches: readonly ActiveWatch[], known: Task | undefined): void {
+    const [first] = watches;
+    if (first === undefined) return;
+    const { channelId, account, scope } = first;
+    const { cluster } = scope;
+    const task = known ?? { id, channelId, cluster, topic, account, watches, changed: null, dueAt: 0, failures: 0 };
+    if (JSON.stringify(task.watches) !== JSON.stringify(watches)) {
+      markChanged(task, null);
+      task.account = account;
+      task.watches = watches;
+    }
+    this.#tasks.set(id, task);
+    const places = this.#byPlace.get(`${cluster} ${topic.name}`) ?? new Map<string, Set<Task>>();
+    this.#byPlace.set(`${cluster} ${topic.name}`, places);
+    for (const one of watches) {
+      const namespace = one.scope.namespace ?? "";
+      places.set(namespace, (places.get(namespace) ?? new Set<Task>()).add(task));
+    }
+  }
+}
+
+const taskId = ({ channelId, account, scope }: ActiveWatch, topic: Topic): string =>
+  `${channelId} ${account.human} ${scope.cluster} ${topic.name}`;
+
+/** A task that is failing keeps to its back-off. While its retry runs it has none, and may have read already. */
+export function markDue(task: Task): void {
+  if (task.failures === 0 || task.dueAt === Number.POSITIVE_INFINITY) task.dueAt = 0;
+}
+
+/** null: anything may have changed. */
+export function markChanged(task: Task, change: Change | null): void {
+  markDue(task);
+  if (change === null || (task.changed?.size ?? 0) >= maxChanges) task.changed = null;
+  else task.changed?.set(`${change.resource} ${change.namespace}/${change.name}`, change);
+}

@@ -1,0 +1,110 @@
+// Subscribes to the resources that the tasks depend on, and makes a task due when one changes in its namespaces.
+import { textAt } from "../../../core/json/json.ts";
+import type { ObjectEvent } from "../../../core/ports/object-events.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import type { Topic } from "../topic.ts";
+import { markChanged, type Tasks } from "./tasks.ts";
+
+const pollMs = 5 * minuteMs;
+
+interface Subscription {
+  readonly cluster: string;
+  readonly resource: string;
+  readonly stop: AbortController;
+  topics: ReadonlySet<Topic>;
+  isForbidden: boolean;
+}
+
+const resourcesOf = ({ resources, resourcesAnywhere = [] }: Topic): readonly string[] => [
+  ...resources,
+  ...resourcesAnywhere,
+];
+
+export class Triggers {
+  readonly #deps: Deps;
+  readonly #tasks: Tasks;
+  readonly #wake: () => void;
+  readonly #subscriptions = new Map<string, Subscription>();
+  #polledAt: number;
+
+  constructor(deps: Deps, tasks: Tasks, wake: () => void) {
+    this.#deps = deps;
+    this.#tasks = tasks;
+    this.#wake = wake;
+    this.#polledAt = deps.clock.now();
+  }
+
+  /** Call it after the tasks have changed. */
+  update(): void {
+    const wanted = new Map<string, { cluster: string; resource: string; topics: Set<Topic> }>();
+    for (const { cluster, topic } of this.#tasks.all())
+      for (const resource of resourcesOf(topic)) {
+        const one = wanted.get(`${cluster} ${resource}`) ?? { cluster, resource, topics: new Set<Topic>() };
+        wanted.set(`${cluster} ${resource}`, one);
+        one.topics.add(topic);
+      }
+    for (const [key, { stop }] of this.#subscriptions)
+      if (!wanted.has(key)) {
+        stop.abort();
+        this.#subscriptions.delete(key);
+      }
+    for (const [key, one] of wanted) {
+      const known = this.#subscriptions.get(key);
+      if (known === undefined) this.#subscribe(key, { ...one, stop: new AbortController(), isForbidden: false });
+      else known.topics = one.topics;
+    }
+  }
+
+  /** Now and then, makes the tasks due that depend on something which the bot may not watch. */
+  pollForbidden(): void {
+    const now = this.#deps.clock.now();
+    if (now - this.#polledAt < pollMs) return;
+    this.#polledAt = now;
+    for (const one of this.#subscriptions.values()) if (one.isForbidden) this.#markAll(one);
+  }
+
+  stop(): void {
+    for (const { stop } of this.#subscriptions.values()) stop.abort();
+  }
+
+  #subscribe(key: string, subscription: Subscription): void {
+    const { cluster, resource, stop } = subscription;
+    this.#subscriptions.set(key, subscription);
+    const warn = (error: unknown): void =>
+      this.#deps.log.warn("a change was not passed to watches", { cluster, resource, error: String(error) });
+    const listener = (event: ObjectEvent): void => {
+      // The watch that fills the caches must go on, whatever a topic does.
+      try {
+        this.#take(subscription, event);
+      } catch (error) {
+        warn(error);
+      }
+    };
+    this.#deps.clusters.get(cluster)?.subscribe(resource, listener, { signal: stop.signal }).catch(warn);
+  }
+
+  #markAll({ cluster, topics }: Subscription): void {
+    for (const topic of topics) for (const task of this.#tasks.at(cluster, topic, null)) markChanged(task, null);
+  }
+
+  #take(subscription: Subscription, event: ObjectEvent): void {
+    const { cluster, resource, topics } = subscription;
+    if (event.type === "unavailable" || event.type === "listed") {
+      const isForbidden = event.type === "unavailable" && event.reason === "forbidden";
+      if (event.type === "unavailable" && isForbidden === subscription.isForbidden) return;
+      subscription.isForbidden = isForbidden;
+      this.#markAll(subscription);
+      this.#wake();
+      return;
+    }
+    const [namespace = "", name = ""] = ["namespace", "name"].map((key) => textAt(event.object, "metadata", key));
+    const change = { resource, namespace, name, isRemoved: event.type === "removed" };
+    for (const topic of topics) {
+      const tasks = this.#tasks.at(cluster, topic, topic.resourcesAnywhere?.includes(resource) ? null : namespace);
+      if (tasks.length === 0 || topic.isRelevant?.(change, event.object, cluster) === false) continue;
+      for (const task of tasks) markChanged(task, change);
+      this.#wake();
+    }
+  }
+}

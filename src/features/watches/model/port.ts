@@ -1,0 +1,39 @@
+// The port for the watch verbs, which acts for the person who typed the command.
+import type { Message } from "../../../core/messages/message.ts";
+import type { Notice, Watch, WatchScope, WatchTopic } from "../../../core/records/watch.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+
+export interface WantedWatch {
+  readonly channelId: string;
+  /** One for each cluster. */
+  readonly scopes: readonly WatchScope[];
+  /** null: all that the channel's account may read. */
+  readonly topics: readonly WatchTopic[] | null;
+  readonly forMs: number | null;
+}
+
+interface WatchList {
+  readonly ofChannel: readonly Watch[];
+  /** The person's own watches `until healthy`. */
+  readonly own: readonly Watch[];
+  /** Annotations and configured watches without a channel, as far as the person may read their namespaces. */
+  readonly ignored: readonly Watch[];
+}
+
+export interface Watches {
+  /** Begins all of them or none, and tells the channel. One that exists is changed. */
+  begin(wanted: WantedWatch): Promise<Message | Refusal>;
+  /** The person gets one direct message for each scope. */
+  untilHealthy(scopes: readonly WatchScope[], forMs: number): Promise<Message | Refusal>;
+  list(channelId: string): Promise<WatchList>;
+  /** The channel's messages that can be muted, or are, and that are about an object or a namespace of this name. */
+  messagesAbout(channelId: string, name: string): Promise<readonly Notice[]>;
+  /** Ends those that a command began, and tells their channel. */
+  end(watches: readonly Watch[]): Promise<Message | Refusal>;
+}
+
+declare module "../../../core/ports/index.ts" {
+  interface Ports {
+    readonly watches: Watches;
+  }
+}

@@ -1,0 +1,54 @@
+// Lists what each topic reads, as verbs for the policy and as resources for RBAC.
+import type { Access } from "../../../core/kube/access.ts";
+import type { WatchTopic } from "../../../core/records/watch.ts";
+
+interface Reads {
+  readonly verbs: readonly string[];
+  /** `RESOURCE[.GROUP][/SUBRESOURCE]` */
+  readonly resources: readonly string[];
+}
+
+interface TopicReads {
+  /** The outside system that its verbs ask. */
+  readonly system?: string;
+  /** Without these the topic can show nothing. */
+  readonly needs: Reads;
+  /** It shows these where the account may read them. All else is checked read by read, and left out if need be. */
+  readonly shows: Reads;
+}
+
+const workloads = ["statefulsets.apps", "daemonsets.apps"];
+const none: Reads = { verbs: [], resources: [] };
+
+export const topicReads: Readonly<Record<WatchTopic, TopicReads>> = {
+  problems: {
+    needs: { verbs: ["diagnose"], resources: ["pods", "deployments.apps"] },
+    shows: { verbs: ["logs", "events", "describe"], resources: [...workloads, "pods/log", "events"] },
+  },
+  releases: {
+    needs: { verbs: ["status"], resources: ["deployments.apps"] },
+    shows: {
+      verbs: ["history", "changes", "rollouts", "apps", "helm history"],
+      resources: [...workloads, "replicasets.apps", "secrets"],
+    },
+  },
+  jobs: {
+    needs: { verbs: ["diagnose"], resources: ["jobs.batch", "cronjobs.batch"] },
+    shows: {
+      verbs: ["logs", "spark list", "backups", "quality"],
+      resources: ["pods", "pods/log"],
+    },
+  },
+  alerts: { system: "alertmanager", needs: { verbs: ["alerts"], resources: [] }, shows: none },
+  "outside-changes": {
+    needs: { verbs: ["changes"], resources: ["deployments.apps"] },
+    shows: { verbs: ["describe"], resources: [...workloads, "configmaps", "secrets"] },
+  },
+};
+
+export function accessTo(text: string, namespace: string | null): Access {
+  const [kind = "", subresource] = text.split("/");
+  const [resource = "", ...group] = kind.split(".");
+  const where = { group: group.join("."), resource, namespace };
+  return subresource === undefined ? { verb: "list", ...where } : { verb: "get", ...where, subresource };
+}

@@ -1,0 +1,53 @@
+// Decides whether an incident's channel may be shown what a watch has read. Anybody may have declared the incident.
+import { accountPrefix } from "../../../core/account.ts";
+import type { Person } from "../../../core/person.ts";
+import { channelOf, type Incident } from "../../../core/records/incident.ts";
+import type { WatchScope } from "../../../core/records/watch.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { withLastGroups } from "../../../dispatch/decide/requester.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { readerOf } from "../../incidents/read-for.ts";
+import type { Task } from "../loop/tasks.ts";
+import { accountOfChannel } from "../subscriptions/account.ts";
+import { checkCreator, isUnanswered } from "../subscriptions/rights.ts";
+
+export type Access =
+  | "allowed"
+  /** Whoever the incident reads as may not read it. Such an incident has no say in where it is shown. */
+  | "denied"
+  /** They may, but its channel is shared outside or has another account. */
+  | "wrong-channel"
+  /** It has no channel yet, its reader's sign-in has expired, or Slack or the cluster did not answer. */
+  | "unknown";
+
+/** The same test as for a `watch` in the incident's channel. */
+export async function accessOf(
+  deps: Deps,
+  { account, topic }: Task,
+  incident: Incident,
+  scopes: readonly WatchScope[],
+): Promise<Access> {
+  const creator = await readerOf(deps, incident);
+  if (isRefusal(creator)) return orUnknown(creator, "denied");
+  const check = async (person: Person): Promise<Refusal | null> => {
+    for (const scope of scopes) {
+      const refusal = await checkCreator(deps, { creator: person, account }, scope, topic.name);
+      if (refusal !== null) return refusal;
+    }
+    return null;
+  };
+  const refusal = await check(creator);
+  if (refusal !== null && creator.isLapsed === true) {
+    // A sign-in that expires overnight must not move a private incident's messages to the watch's channel.
+    const before = await check(withLastGroups(creator));
+    return before === null ? "unknown" : orUnknown(before, "denied");
+  }
+  if (refusal !== null) return orUnknown(refusal, "denied");
+  const channelId = channelOf(incident);
+  if (channelId === null) return "unknown";
+  const name = await accountOfChannel(deps, channelId);
+  if (isRefusal(name)) return orUnknown(name, "wrong-channel");
+  return `${accountPrefix}${name}` === account.account.userId ? "allowed" : "wrong-channel";
+}
+
+const orUnknown = (refusal: Refusal, access: Access): Access => (isUnanswered(refusal) ? "unknown" : access);

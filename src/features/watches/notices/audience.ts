@@ -1,0 +1,75 @@
+// Asks, before a write, who would see it. Slack or a cluster may hang, and must not hold up the writes of other watches.
+import type { Store } from "../../../core/ports/store.ts";
+import { channelOf, type Incident, maxOngoingIncidents, ongoingStates } from "../../../core/records/incident.ts";
+import type { WatchScope } from "../../../core/records/watch.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import type { Access } from "./access.ts";
+import type { Draft } from "./next.ts";
+
+export interface Audience {
+  /** `unknown` for an incident that has begun or changed since. */
+  accessOf(incident: Incident, draft: Draft): Access;
+  /** The channels that other organisations may read. */
+  readonly shared: ReadonlySet<string>;
+}
+
+export interface Question {
+  readonly draft: Draft;
+  /** Those that it may go to or stay in. */
+  readonly incidents: readonly Incident[];
+}
+
+/** The ongoing incidents, and the ended ones in which these are still shown. */
+export async function incidentsFor(
+  { incidents }: Pick<Store, "incidents">,
+  notices: readonly Pick<Draft, "place">[],
+): Promise<readonly Incident[]> {
+  const all = [...(await incidents.list({ states: ongoingStates, limit: maxOngoingIncidents }))];
+  for (const id of new Set(notices.flatMap(({ place }) => (place?.kind === "incident" ? place.incident : [])))) {
+    const ended = all.some((one) => one.id === id) ? null : await incidents.get(id);
+    if (ended !== null) all.push(ended);
+  }
+  return all;
+}
+
+export async function askAudience(
+  { people }: Pick<Deps, "people">,
+  questions: readonly Question[],
+  ask: (incident: Incident, scopes: readonly WatchScope[]) => Promise<Access>,
+): Promise<Audience> {
+  const channelIds = questions.flatMap(({ draft: { place, state, channelId }, incidents }) => [
+    ...incidents.map((one) => channelOf(one) ?? ""),
+    // A watch that goes on has its own channel checked with its rights.
+    place?.kind === "incident" ? place.channelId : state === "unwatched" ? channelId : "",
+  ]);
+  const refused = new Map<string, Access>();
+  for (const id of new Set(channelIds.filter((one) => one !== ""))) {
+    const channel = await people.channel(id);
+    if (isRefusal(channel)) refused.set(id, channel.code === "shared-channel" ? "wrong-channel" : "unknown");
+  }
+  const answers = new Map<string, Access>();
+  for (const { draft, incidents } of questions)
+    for (const incident of incidents) {
+      if (answers.has(keyOf(incident, draft))) continue;
+      const access = await ask(incident, scopesOf(draft));
+      const ofChannel = access === "allowed" ? refused.get(channelOf(incident) ?? "") : undefined;
+      answers.set(keyOf(incident, draft), ofChannel ?? access);
+    }
+  return {
+    accessOf: (incident, draft) => answers.get(keyOf(incident, draft)) ?? "unknown",
+    shared: new Set([...refused].flatMap(([id, access]) => (access === "wrong-channel" ? id : []))),
+  };
+}
+
+/** What is in no namespace, such as a node, needs the whole cluster. The right to Rollouts is checked only where one is named. */
+function scopesOf({ about, cluster }: Draft): readonly WatchScope[] {
+  if (about.length === 0) return [{ cluster, namespace: null }];
+  return [...Map.groupBy(about, ({ namespace }) => namespace)].map(([namespace, objects]) => {
+    const workload = objects.find(({ kind }) => kind === "Rollout");
+    return { cluster, namespace: namespace || null, ...(workload && { workload }) };
+  });
+}
+
+const keyOf = (incident: Incident, draft: Draft): string =>
+  JSON.stringify([incident.id, incident.readAs, channelOf(incident), scopesOf(draft)]);

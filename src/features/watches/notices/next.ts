@@ -1,0 +1,68 @@
+// Decides what an observation makes of a notice: a new one, an update, its end, or its return.
+import { createHash } from "node:crypto";
+import { mapMessage } from "../../../core/messages/map-message.ts";
+import type { Notice } from "../../../core/records/watch.ts";
+import { redact, redactJson } from "../../../core/secrets/secrets.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
+import { hourMs } from "../../../core/time/duration.ts";
+import type { Task } from "../loop/tasks.ts";
+import type { Observation } from "../topic.ts";
+
+/** What comes back within this time of its end reuses its message. It covers a crash every hour. */
+const reopenWithinMs = 2 * hourMs;
+const maxTitleLength = 200;
+/** A dead node may affect thousands of objects. These are enough to find its incident. */
+const maxAbout = 200;
+
+/** A notice that has no place yet gets a new message. */
+export type Draft = Omit<Notice, "place"> & { readonly place: Notice["place"] | null };
+
+export const noticeId = (task: string, key: string): string =>
+  `n-${createHash("sha256").update(`${task}\n${key}`).digest("hex").slice(0, 12)}`;
+
+export const isMuted = ({ muted }: Pick<Notice, "muted">, now: number): boolean => muted !== null && muted.until > now;
+
+/** Returns null if nothing changes. */
+export function nextNotice(task: Task, before: Notice | null, seen: Observation, now: number): Draft | null {
+  const isOpen = seen.state === "open";
+  const message = seen.message === undefined ? null : mapMessage(seen.message, redact);
+  if (isOpen && message === null) throw new Error(`the open observation ${seen.key} has no message`);
+  const about = seen.about.slice(0, maxAbout);
+  const content = {
+    title: oneLine(seen.title, maxTitleLength),
+    about,
+    message,
+    watches: watchesAbout(task, about),
+    data: seen.data === undefined ? (before?.data ?? null) : redactJson(seen.data),
+  };
+  const endedAt = isOpen ? null : (seen.endedAt ?? now);
+  if (before === null || (isOpen && isPast(before, now))) {
+    if (message === null) return null;
+    const { id, channelId, cluster, topic } = task;
+    const { key, state, since } = seen;
+    const place = { id: noticeId(id, key), task: id, channelId, cluster, topic: topic.name, key, place: null };
+    return { ...place, ...content, state, since, firstSince: since, endedAt, times: 1, muted: null };
+  }
+  if (isOpen && before.state !== "open") {
+    const since = Math.max(seen.since, before.endedAt ?? 0);
+    return { ...before, ...content, state: "open", since, endedAt, times: before.times + 1 };
+  }
+  if (!isOpen && before.state === "open") return { ...before, ...content, state: "over", endedAt };
+  if (before.state === "unwatched") return null;
+  const next = isOpen || message !== null ? { ...before, ...content } : { ...before, data: content.data };
+  return JSON.stringify(next) === JSON.stringify(before) ? null : next;
+}
+
+/** It ended too long ago for anybody to see its message change. */
+function isPast(notice: Notice, now: number): boolean {
+  if (notice.state === "unwatched") return true;
+  return notice.endedAt !== null && now - notice.endedAt > reopenWithinMs && !isMuted(notice, now);
+}
+
+/** All of the task's watches, where none names its objects more closely. */
+function watchesAbout({ watches }: Task, about: Notice["about"]): readonly string[] {
+  const covering = watches.filter(({ scope: { namespace, workload } }) =>
+    about.some((one) => (namespace ?? one.namespace) === one.namespace && (workload?.name ?? one.name) === one.name),
+  );
+  return [...new Set((covering.length > 0 ? covering : watches).map(({ id }) => id))];
+}

@@ -1,0 +1,261 @@
+// Keeps the notices of all watches in memory, and stores each change together with its Slack message.
+import { isDeepStrictEqual } from "node:util";
+import type { Json } from "../../../core/json/json.ts";
+import type { Store, Tx } from "../../../core/ports/store.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import type { Notice, WatchScope } from "../../../core/records/watch.ts";
+import { dayMs, minuteMs } from "../../../core/time/duration.ts";
+import { appendAudit } from "../../../dispatch/append-audit.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import type { Task, Tasks } from "../loop/tasks.ts";
+import type { ActiveWatch, TopicContext, TopicResult } from "../topic.ts";
+import type { Access } from "./access.ts";
+import { type Audience, askAudience, incidentsFor } from "./audience.ts";
+import { type Draft, nextNotice, noticeId } from "./next.ts";
+import { candidatesFor, placeOf } from "./place.ts";
+import { digestMessage, movedMessage } from "./render.ts";
+import { putLiving, putNotice, putShared } from "./show.ts";
+import { isExpired, keptNotice } from "./upkeep.ts";
+
+const upkeepEveryMs = 15_000;
+/** A mute is stored by the replica that got the command. This one needs it only to notice its end. */
+const rereadEveryMs = 5 * minuteMs;
+const auditedForMs = 3 * dayMs;
+
+/** Computes the next form of one notice from its stored form, which may have been muted on another replica. */
+interface Edit {
+  readonly id: string;
+  readonly channelId: string;
+  readonly next: (before: Notice | null, incidents: readonly Incident[]) => Draft | null;
+}
+
+export interface Rights {
+  /** Whether these watches may still post. */
+  holds(watches: readonly ActiveWatch[]): Promise<boolean>;
+  accessOf(task: Task, incident: Incident, scopes: readonly WatchScope[]): Promise<Access>;
+}
+
+export class Notices {
+  readonly #deps: Deps;
+  readonly #transact: Store["transact"];
+  readonly #rights: Rights;
+  /** By channel, then by id. */
+  readonly #channels = new Map<string, Map<string, Notice>>();
+  readonly #states = new Map<string, Json>();
+  #writing: Promise<unknown> = Promise.resolve();
+  #keptAt = 0;
+  #readAt = 0;
+
+  private constructor(deps: Deps, transact: Store["transact"], rights: Rights) {
+    this.#deps = deps;
+    this.#transact = transact;
+    this.#rights = rights;
+  }
+
+  static async load(deps: Deps, transact: Store["transact"], rights: Rights): Promise<Notices> {
+    const notices = new Notices(deps, transact, rights);
+    await notices.#read();
+    return notices;
+  }
+
+  /** Leaves out the notices of paused watches, so that the topic does not take them for ended. */
+  of(task: Task): Pick<TopicContext, "notices" | "otherNotices" | "state"> {
+    const paused = new Set(task.watches.filter(({ isPaused }) => isPaused).map(({ id }) => id));
+    const all = [...this.#in(task.channelId).values()].filter(({ state }) => state !== "unwatched");
+    return {
+      notices: all.filter((one) => one.task === task.id && !one.watches.every((id) => paused.has(id))),
+      otherNotices: all.filter((one) => one.task !== task.id && one.cluster === task.cluster && one.state === "open"),
+      state: this.#states.get(task.id) ?? null,
+    };
+  }
+
+  /** `isCurrent` is asked when its turn comes: the watch may have ended meanwhile. */
+  async apply(task: Task, { observations, state }: TopicResult, isCurrent: () => boolean): Promise<void> {
+    const { clock, channels } = this.#deps;
+    const { channelId } = task;
+    // After a failed write the notices are being read again.
+    await this.#writing;
+    const now = clock.now();
+    const changed = [...new Map(observations.map((one) => [noticeId(task.id, one.key), one]))].filter(
+      ([id, one]) => nextNotice(task, this.#in(channelId).get(id) ?? null, one, now) !== null,
+    );
+    const isNewState =
+      state !== undefined && JSON.stringify(state) !== JSON.stringify(this.#states.get(task.id) ?? null);
+    if ((changed.length === 0 && !isNewState) || !isCurrent()) return;
+    const edits = changed.map(([id, one]): Edit => ({ id, channelId, next: (was) => nextNotice(task, was, one, now) }));
+    const { audience } = await this.#ask(task, edits);
+    await this.#inTurn(async () => {
+      if (!isCurrent()) return;
+      await this.#write(edits, audience, async (tx) => {
+        if (isNewState) await tx.watchStates.put({ id: task.id, state });
+        for (const { audit } of observations)
+          if (audit !== undefined && (await tx.seen.mark(`watch:${audit.key}`, now + auditedForMs)))
+            await appendAudit(tx, audit.event, channels.audit);
+      });
+      if (isNewState) this.#states.set(task.id, state);
+    });
+  }
+
+  /**
+   * Ends the notices of ended watches, removes what is old, and returns the tasks to call `follow` for. Costs nothing
+   * while no notice is open.
+   */
+  async maintain(tasks: Tasks, hasNewTasks: boolean): Promise<readonly Task[]> {
+    const now = this.#deps.clock.now();
+    if (!hasNewTasks && now - this.#keptAt < upkeepEveryMs) return [];
+    this.#keptAt = now;
+    await this.#inTurn(async () => {
+      if (now - this.#readAt >= rereadEveryMs && this.#all().some(isOpen)) await this.#read();
+      const all = this.#all();
+      const next: Edit["next"] = (before) => before && { ...before, state: "unwatched", endedAt: now };
+      const edits = all
+        .filter((one) => isOpen(one) && watchesOf(tasks.get(one.task), one).length === 0)
+        .map(({ id, channelId }) => ({ id, channelId, next }));
+      if (edits.length > 0) await this.#write(edits, (await this.#ask(null, edits)).audience);
+      await this.#remove(
+        all.filter((one) => isExpired(one, now)),
+        [...this.#states.keys()].filter((id) => tasks.get(id) === undefined),
+      );
+    });
+    const open = this.#all().filter((one) => isFollowed(tasks.get(one.task), one));
+    const incidents = open.length === 0 ? [] : await incidentsFor(this.#deps.store, []);
+    const due = open.filter((one) => keptNotice(one, incidents, now) !== null);
+    return [...new Set(due.flatMap((one) => tasks.get(one.task) ?? []))];
+  }
+
+  /** Follows incidents, mutes and time. That may post, so it needs the same rights as an observation. */
+  async follow(task: Task, isCurrent: () => boolean): Promise<void> {
+    const now = this.#deps.clock.now();
+    const next: Edit["next"] = (before, incidents) => before && keptNotice(before, incidents, now);
+    const edits = [...this.#in(task.channelId).values()]
+      .filter((one) => one.task === task.id && isFollowed(task, one))
+      .map(({ id, channelId }) => ({ id, channelId, next }));
+    const { audience, incidents, drafts } = await this.#ask(task, edits);
+    const placing = { incidents, audience, others: [], limit: 1, now };
+    // What stays held would otherwise cost a check of the rights each time.
+    const isSame = drafts.every(
+      ({ draft, before }) => draft === before && isDeepStrictEqual(placeOf(draft, before, placing), before.place),
+    );
+    if (isSame || !(await this.#rights.holds(task.watches.filter(({ isPaused }) => !isPaused)))) return;
+    await this.#inTurn(async () => {
+      if (isCurrent()) await this.#write(edits, audience);
+    });
+  }
+
+  /** For when nothing is watched any more. */
+  clear(): Promise<void> {
+    return this.#inTurn(() => this.#remove(this.#all(), [...this.#states.keys()]));
+  }
+
+  #all(): readonly Notice[] {
+    return allIn(this.#channels);
+  }
+
+  async #read(): Promise<void> {
+    const { watchNotices, watchStates } = this.#deps.store;
+    const [notices, states] = await Promise.all([watchNotices.all(), watchStates.all()]);
+    this.#readAt = this.#deps.clock.now();
+    this.#channels.clear();
+    this.#states.clear();
+    for (const one of notices) this.#in(one.channelId).set(one.id, one);
+    for (const { id, state } of states) this.#states.set(id, state);
+  }
+
+  #in(channelId: string): Map<string, Notice> {
+    const notices = this.#channels.get(channelId) ?? new Map<string, Notice>();
+    this.#channels.set(channelId, notices);
+    return notices;
+  }
+
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    const done = this.#writing.then(work);
+    // A commit whose answer was lost may have happened, so the store is read again.
+    this.#writing = done.catch(() => this.#read()).catch(() => undefined);
+    return done;
+  }
+
+  async #remove(notices: readonly Notice[], states: readonly string[]): Promise<void> {
+    if (notices.length + states.length === 0) return;
+    await this.#transact(async (tx) => {
+      for (const { id } of notices) await tx.watchNotices.remove(id);
+      for (const id of states) await tx.watchStates.remove(id);
+    });
+    for (const { id, channelId } of notices) this.#in(channelId).delete(id);
+    for (const id of states) this.#states.delete(id);
+  }
+
+  /** `task` null: its watches have ended, so nothing goes to an incident. */
+  async #ask(task: Task | null, edits: readonly Edit[]) {
+    const known = edits.map((edit) => ({ edit, before: this.#in(edit.channelId).get(edit.id) ?? null }));
+    const stored = known.flatMap(({ before }) => before ?? []);
+    const incidents = edits.length === 0 ? [] : await incidentsFor(this.#deps.store, stored);
+    const drafts = known.flatMap(({ edit, before }) => {
+      const draft = edit.next(before, incidents);
+      return draft === null ? [] : [{ draft, before, incidents: candidatesFor(draft, before, incidents) }];
+    });
+    const audience = await askAudience(this.#deps, drafts, async (incident, scopes) =>
+      task === null ? "unknown" : this.#rights.accessOf(task, incident, scopes),
+    );
+    return { audience, incidents, drafts };
+  }
+
+  async #write(edits: readonly Edit[], audience: Audience, also?: (tx: Tx) => Promise<void>): Promise<void> {
+    const { clock, nudge, inForce } = this.#deps;
+    const now = clock.now();
+    const written = await this.#transact(async (tx) => {
+      const known = edits.flatMap(({ id, channelId }) => this.#in(channelId).get(id) ?? []);
+      const incidents = edits.length === 0 ? [] : await incidentsFor(tx, known);
+      const placing = { incidents, audience, limit: inForce().watches.limit, now };
+      const channels = new Map<string, Map<string, Notice>>();
+      /** The messages that several notices share: their channel by their key. */
+      const [digests, inIncidents] = [new Map<string, string>(), new Map<string, string>()];
+      for (const { id, channelId, next } of edits) {
+        const notices = channels.get(channelId) ?? new Map(this.#in(channelId));
+        channels.set(channelId, notices);
+        const before = await tx.watchNotices.get(id);
+        const draft = next(before, incidents);
+        if (before !== null) notices.set(id, before);
+        if (draft === null) continue;
+        const notice = { ...draft, place: placeOf(draft, before, { ...placing, others: [...notices.values()] }) };
+        notices.set(id, notice);
+        for (const { place } of before?.state === "open" ? [before, notice] : [notice])
+          if (place.kind === "incident" && !audience.shared.has(place.channelId))
+            inIncidents.set(place.key, place.channelId);
+        if (audience.shared.has(channelId)) {
+          await tx.watchNotices.put(notice);
+          continue;
+        }
+        await putNotice(tx, notice, before, now);
+        if (before?.state === "open" && before.place.kind === "channel" && draft.place === null)
+          await putLiving(tx, channelId, before.place.key, movedMessage(before));
+        if (notice.place.kind === "digest" && digestRowOf(notice) !== (before && digestRowOf(before)))
+          digests.set(notice.place.key, channelId);
+      }
+      for (const [key, channelId] of digests) {
+        const rows = [...(channels.get(channelId)?.values() ?? [])].filter(({ place }) => place.key === key);
+        await putLiving(tx, channelId, key, digestMessage(rows));
+      }
+      for (const [key, channelId] of inIncidents) {
+        const after = allIn(new Map([...this.#channels, ...channels]));
+        await putShared(tx, { key, channelId, before: this.#all(), after }, now);
+      }
+      await also?.(tx);
+      return channels;
+    });
+    for (const [channelId, notices] of written) this.#channels.set(channelId, notices);
+    nudge();
+  }
+}
+
+const allIn = (channels: ReadonlyMap<string, ReadonlyMap<string, Notice>>): readonly Notice[] =>
+  [...channels.values()].flatMap((notices) => [...notices.values()]);
+
+const isOpen = ({ state }: Notice): boolean => state === "open";
+
+const watchesOf = (task: Task | undefined, { watches }: Notice): readonly ActiveWatch[] =>
+  task?.watches.filter(({ id }) => watches.includes(id)) ?? [];
+
+const isFollowed = (task: Task | undefined, notice: Notice): boolean =>
+  isOpen(notice) && watchesOf(task, notice).some(({ isPaused }) => !isPaused);
+
+const digestRowOf = ({ place, title, state, times }: Notice): string => `${place.key} ${state} ${times} ${title}`;

@@ -1,0 +1,86 @@
+// Chooses where a notice is shown: in its incident, in its channel, or in the channel's digest.
+import { channelOf, type Incident, isOngoing } from "../../../core/records/incident.ts";
+import type { Notice, NoticePlace, WatchTopic } from "../../../core/records/watch.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
+import type { Audience } from "./audience.ts";
+import { type Draft, noticeId } from "./next.ts";
+
+const limitWindowMs = 10 * minuteMs;
+
+/** These may use two thirds of a channel's limit, so that a wave of releases does not push a problem into a digest. */
+const routineTopics: readonly WatchTopic[] = ["releases", "outside-changes"];
+
+export interface Placing {
+  readonly incidents: readonly Incident[];
+  readonly audience: Audience;
+  /** The channel's notices. */
+  readonly others: readonly Notice[];
+  /** How many messages the channel gets within `limitWindowMs`. */
+  readonly limit: number;
+  readonly now: number;
+}
+
+/** The incidents that it may go to or stay in, the first choice first. */
+export function candidatesFor(
+  draft: Draft,
+  before: Notice | null,
+  incidents: readonly Incident[],
+): readonly Incident[] {
+  const { place, state } = draft;
+  if (state === "unwatched") return [];
+  const about = incidentsAbout(draft, incidents);
+  if (place === null) return about;
+  // A message that a public incident is about links to it. A private one can't be linked, so it takes what comes back.
+  const taking = state === "open" && before?.state === "over" ? about.filter(({ isPrivate }) => isPrivate) : [];
+  if (place.kind !== "incident") return taking;
+  const own = incidents.filter(({ id }) => id === place.incident);
+  return state === "over" ? own : [...new Set([...taking, ...own.filter(isOngoing), ...about])];
+}
+
+export function placeOf(draft: Draft, before: Notice | null, placing: Placing): NoticePlace {
+  const { place, state } = draft;
+  if (place !== null && state === "unwatched") return place;
+  const current = place?.kind === "incident" ? place : null;
+  for (const incident of candidatesFor(draft, before, placing.incidents)) {
+    const access = placing.audience.accessOf(incident, draft);
+    if (access === "allowed") return inIncident(draft, incident);
+    // A missing answer moves nothing out of its incident.
+    const stays = access === "unknown" && incident.id === current?.incident;
+    if (stays || (incident.isPrivate && access !== "denied")) return { ...inIncident(draft, incident), isHeld: true };
+  }
+  if (current !== null && state === "over") return { ...current, isHeld: true };
+  return place === null || current !== null ? inChannel(draft, placing) : place;
+}
+
+/** All channels that watch it share this one message. */
+function inIncident({ cluster, topic, key }: Draft, incident: Incident): Extract<NoticePlace, { kind: "incident" }> {
+  const channelId = channelOf(incident) ?? "";
+  const id = noticeId(`${incident.id} ${cluster} ${topic}`, key);
+  return { kind: "incident", key: `watch:${channelId}:${id}`, incident: incident.id, channelId };
+}
+
+function inChannel(draft: Draft, { others, limit, now }: Placing): NoticePlace {
+  const recent = others
+    .map(({ place }) => place)
+    .filter((one) => one.kind !== "incident" && one.at > now - limitWindowMs);
+  const own = routineTopics.includes(draft.topic) ? Math.ceil((limit * 2) / 3) : limit;
+  if (recent.filter(({ kind }) => kind === "channel").length < own)
+    return { kind: "channel", key: `watch:${draft.id}:${now}`, at: now };
+  const digest = recent.find(({ kind }) => kind === "digest");
+  return digest ?? { kind: "digest", key: `watch-digest:${draft.channelId}:${now}`, at: now };
+}
+
+/**
+ * The ongoing ones, the private ones first. An incident about a whole cluster takes only what is about nodes, or it would
+ * silence every channel.
+ */
+export function incidentsAbout({ about }: Pick<Notice, "about">, incidents: readonly Incident[]): readonly Incident[] {
+  const isAbout = ({ service }: Incident): boolean =>
+    about.some(
+      ({ cluster, namespace, name }) =>
+        service?.cluster === cluster && (service.namespace ?? "") === namespace && (service.name ?? name) === name,
+    );
+  return incidents
+    .filter((one) => isOngoing(one) && !one.isDrill && isAbout(one))
+    .sort((a, b) => Number(b.isPrivate) - Number(a.isPrivate));
+}

@@ -1,0 +1,101 @@
+// Renders a notice with its count, its end and its Mute button, and the digest of those above a channel's limit.
+import type { Button, Message, Part, Piece, Text } from "../../../core/messages/message.ts";
+import { message, person, time } from "../../../core/messages/message.ts";
+import { notice as oneLineMessage } from "../../../core/messages/notice.ts";
+import { keepButtons } from "../../../core/messages/pieces.ts";
+import type { Notice, WatchTopic } from "../../../core/records/watch.ts";
+import { counted } from "../../../core/text/plural.ts";
+import { formatDuration, minuteMs } from "../../../core/time/duration.ts";
+import { isMuted } from "./next.ts";
+
+/** Releases end by themselves, and the audit channel gets outside changes whatever a channel wants. */
+const mutableTopics: readonly WatchTopic[] = ["problems", "jobs", "alerts"];
+const maxDigestRows = 40;
+
+export const canMute = ({ topic, place }: Notice): boolean =>
+  mutableTopics.includes(topic) && place.kind !== "incident";
+
+export function noticeMessage(notice: Notice, now: number): Message {
+  const { title, state, muted, message: own, id } = notice;
+  if (state === "unwatched") return oneLineMessage("info", [`No longer watched: ${title}`]);
+  if (own === null) return withParts(overMessage(notice), returns(notice));
+  if (state === "over") return withParts(own, returns(notice));
+  if (muted !== null && isMuted(notice, now) && notice.place.kind !== "incident") {
+    const by: Text = ["Muted by ", person(muted.by.userId), " until ", time(muted.until), "."];
+    const unmute = { action: "run-command", label: "Unmute", value: `watch unmute ${id}` } as const;
+    return withParts(oneLineMessage("info", [title]), [
+      { kind: "small", text: by },
+      { kind: "buttons", buttons: [unmute] },
+    ]);
+  }
+  const hasIncident = notice.place.kind === "incident" || notice.incident !== undefined;
+  const parts = hasIncident ? own.parts.flatMap(withoutDeclaring) : own.parts;
+  const mute = { action: "run-command", label: "Mute", value: `watch mute ${id}` } as const;
+  const said = { ...own, parts: canMute(notice) ? withButton(parts, mute) : parts };
+  return withParts(said, [...returns(notice), ...incidentLine(notice)]);
+}
+
+/** Replaces the message of a notice that was posted again. */
+export const movedMessage = ({ title }: Notice): Message =>
+  oneLineMessage("info", [`Came back, and continues in a newer message: ${title}`]);
+
+/** Replaces the message in an incident that no longer shows the notice. It names no channel: that may be private. */
+export const leftMessage = ({ title }: Notice, isInChannel: boolean): Message =>
+  oneLineMessage("info", [
+    `${isInChannel ? "Continues in the channel that watches it" : "No longer updated here"}: ${title}`,
+  ]);
+
+const withParts = (said: Message, parts: readonly Part[]): Message => ({ ...said, parts: [...said.parts, ...parts] });
+
+/** The title of a problem is `PLACE: DIAGNOSIS`, and a diagnosis is in the present tense. */
+function overMessage(notice: Notice): Message {
+  const { title, topic } = notice;
+  const lead = `Over after ${lasted(notice)}: `;
+  const [, place, diagnosis] = (topic === "problems" && /^(.+?): (.+)$/.exec(title)) || [];
+  if (diagnosis === undefined) return oneLineMessage("ok", [lead + title]);
+  return message(lead + title, [
+    { kind: "text", icon: "ok", text: [`${lead}the problem in ${place}`] },
+    { kind: "small", text: [`The diagnosis was: ${diagnosis}`] },
+  ]);
+}
+
+function lasted({ since, endedAt }: Notice): string {
+  const ms = Math.max(0, (endedAt ?? since) - since);
+  return formatDuration(ms < 2 * minuteMs ? ms : ms - (ms % minuteMs));
+}
+
+/** The message above it tells of the last time only. */
+const returns = ({ times, firstSince }: Notice): readonly Piece[] =>
+  times === 1 ? [] : [{ kind: "small", text: [`${times} times in all. The first began `, time(firstSince), "."] }];
+
+const incidentLine = ({ incident }: Notice): readonly Piece[] =>
+  incident === undefined
+    ? []
+    : [{ kind: "small", text: [`Incident ${incident.id}: `, { kind: "channel", channelId: incident.channelId }] }];
+
+const withoutDeclaring = (part: Part): readonly Part[] =>
+  part.kind === "list" ? [part] : keepButtons([part], ({ value }) => !value.startsWith("incident "));
+
+function withButton(parts: readonly Part[], button: Button): readonly Part[] {
+  const index = parts.findLastIndex(({ kind }) => kind === "buttons");
+  const row = parts[index];
+  if (row?.kind !== "buttons") return [...parts, { kind: "buttons", buttons: [button] }];
+  return parts.with(index, { ...row, buttons: [...row.buttons, button] });
+}
+
+/** What is open comes first. */
+export function digestMessage(notices: readonly Notice[]): Message {
+  const open = notices.filter(({ state }) => state === "open");
+  const sorted = [...open, ...notices.filter(({ state }) => state !== "open")];
+  const summary = `Digest: ${counted(notices.length, "more update")}, ${open.length === 0 ? "none" : open.length} open`;
+  const rows = sorted.slice(0, maxDigestRows).map(({ title, state, times, message: own }): readonly Piece[] => {
+    const icon = state === "open" ? "warn" : state === "over" && own === null ? "ok" : "info";
+    const lead = state === "unwatched" ? "No longer watched: " : state === "over" && own === null ? "Over: " : "";
+    return [{ kind: "text", icon, text: [`${lead}${title}${times === 1 ? "" : ` (${times} times)`}`] }];
+  });
+  return message(summary, [
+    { kind: "heading", icon: open.length === 0 ? "ok" : "warn", text: summary },
+    { kind: "list", rows, others: sorted.length - rows.length, toSee: "Ask `/ops diagnose` or `/ops changes`." },
+    { kind: "small", text: ["This channel has reached its limit of messages, so these share one."] },
+  ]);
+}

@@ -1,0 +1,57 @@
+// Queues the Slack messages of notices, in the transaction that stores them.
+import type { Message } from "../../../core/messages/message.ts";
+import type { Tx } from "../../../core/ports/store.ts";
+import { postTo } from "../../../core/records/outbox.ts";
+import type { Notice } from "../../../core/records/watch.ts";
+import { leftMessage, noticeMessage } from "./render.ts";
+
+export function putLiving(tx: Tx, channelId: string, key: string, said: Message): Promise<void> {
+  return tx.outbox.put({ ...postTo(channelId, key, said), living: true });
+}
+
+/** Stores the notice, and posts or edits its message in its own channel unless that reads as before. */
+export async function putNotice(tx: Tx, notice: Notice, before: Notice | null, now: number): Promise<void> {
+  await tx.watchNotices.put(notice);
+  const { place } = notice;
+  if (place.kind !== "channel") return;
+  const said = noticeMessage(notice, now);
+  const isSame = before?.place.key === place.key && JSON.stringify(noticeMessage(before, now)) === JSON.stringify(said);
+  // A mute that has run out reads as no mute, but Slack still shows it.
+  if (isSame && before.muted?.until === notice.muted?.until) return;
+  await putLiving(tx, notice.channelId, place.key, said);
+}
+
+export interface Shared {
+  readonly key: string;
+  readonly channelId: string;
+  /** All notices, before and after the write. */
+  readonly before: readonly Notice[];
+  readonly after: readonly Notice[];
+}
+
+/** Posts or edits the one message that the notices of several channels have in an incident. */
+export async function putShared(tx: Tx, { key, channelId, before, after }: Shared, now: number): Promise<void> {
+  const [was, is] = [shownAt(key, before), shownAt(key, after)];
+  if (is !== undefined) {
+    const said = noticeMessage(is, now);
+    const isSame = was !== undefined && JSON.stringify(noticeMessage(was, now)) === JSON.stringify(said);
+    if (!isSame) await putLiving(tx, channelId, key, said);
+  } else if (was?.state === "open") {
+    const isInChannel = after.some(({ id, place }) => id === was.id && place.kind !== "incident");
+    await putLiving(tx, channelId, key, leftMessage(was, isInChannel));
+  }
+}
+
+const stateOrder: readonly Notice["state"][] = ["open", "over", "unwatched"];
+
+/** It is open while any channel sees it so. The channel that sees most of it gives the text. */
+function shownAt(key: string, notices: readonly Notice[]): Notice | undefined {
+  return notices
+    .filter(({ place }) => place.kind === "incident" && place.key === key && !place.isHeld)
+    .sort(
+      (a, b) =>
+        stateOrder.indexOf(a.state) - stateOrder.indexOf(b.state) ||
+        b.about.length - a.about.length ||
+        a.id.localeCompare(b.id),
+    )[0];
+}

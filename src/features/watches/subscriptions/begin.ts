@@ -1,0 +1,145 @@
+// Begins the watches that somebody typed: checks the channel, the account and the creator, then stores them.
+import { bold, type Message, person as mention, message, type Part, time } from "../../../core/messages/message.ts";
+import { plainText } from "../../../core/messages/plain-text.ts";
+import { type Person, refOf } from "../../../core/person.ts";
+import { type Watch, type WatchScope, type WatchTopic, watchTopics } from "../../../core/records/watch.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { sentence } from "../../../core/verbs/command-text.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
+import { argumentsOf, formatScope, formatTopics } from "../model/format.ts";
+import type { WantedWatch } from "../model/port.ts";
+import { accessTo } from "../model/reads.ts";
+import { accountNamed, accountOfChannel } from "./account.ts";
+import { checkLimits } from "./limits.ts";
+import { checkAccount, checkCreator, checkMayWatch, isUnanswered, mustHideRollouts, type Readers } from "./rights.ts";
+import { putWatch, tell, watchesChanged, watchId } from "./stored.ts";
+
+export async function beginWatches(deps: Deps, creator: Person, wanted: WantedWatch): Promise<Message | Refusal> {
+  const { channelId, scopes, forMs } = wanted;
+  const name =
+    deps.checkAuditWritable() ?? (await checkChannel(deps, channelId)) ?? (await accountOfChannel(deps, channelId));
+  if (isRefusal(name)) return name;
+  const account = accountNamed(deps, name);
+  if (account === null) throw new Error(`the configuration has no account ${name}`);
+  const now = deps.clock.now();
+  const { digest: policy } = deps.policy();
+  const watches: Watch[] = [];
+  const notes = new Set<string>();
+  for (const scope of scopes) {
+    const chosen = await chooseTopics(deps, { creator, account }, scope, wanted.topics);
+    if (isRefusal(chosen)) return chosen;
+    const { topics, leftOut } = chosen;
+    const refusal = checkMayWatch(deps, creator, { scope, topics });
+    if (refusal !== null) return refusal;
+    for (const note of leftOut) notes.add(note);
+    if (topics.includes("problems") && !(await mayReadNodes(deps, creator, scope)))
+      notes.add(`${creator.name} may not read nodes, so no message says what is wrong with one.`);
+    const hides = await mustHideRollouts(deps, creator, { scope, topics });
+    if (isRefusal(hides)) return hides;
+    if (hides && (await hasRollouts(deps, scope)))
+      notes.add(`${creator.name} may not read Argo Rollouts, so their releases and changes are left out.`);
+    const made = { source: "command", createdBy: refOf(creator), createdAt: now, account: name, policy } as const;
+    const optional = { ...(forMs !== null && { expiresAt: now + forMs }), ...(hides && { hidesRollouts: hides }) };
+    watches.push({ id: watchId("command", channelId, scope), channelId, scope, topics, ...made, ...optional });
+  }
+  const said = await deps.store.transact(async (tx) => {
+    const before = await tx.watches.all();
+    const tooMany = checkLimits(before, watches);
+    if (tooMany !== null) return tooMany;
+    const earlier = (watch: Watch) => before.find(({ id }) => id === watch.id);
+    if (watches.every((watch) => isSame(watch, earlier(watch)))) return describe(watches, "already watches", notes);
+    // What began before the repetition is still news.
+    for (const watch of watches)
+      await putWatch(deps, tx, { ...watch, createdAt: earlier(watch)?.createdAt ?? now }, creator);
+    const told = describe(watches, "now watches", notes);
+    await tell(deps, tx, channelId, told);
+    return { ...told, repeats: channelId };
+  });
+  watchesChanged(deps);
+  return said;
+}
+
+async function mayReadNodes({ clusters }: Deps, person: Person, { cluster }: WatchScope): Promise<boolean> {
+  const theirs = clusters.as({ kind: "person", person, role: null }).get(cluster);
+  return (await theirs?.mayRead(accessTo("nodes", null))) !== false;
+}
+
+async function hasRollouts({ clusters }: Deps, { cluster }: WatchScope): Promise<boolean> {
+  const kind = await clusters.get(cluster)?.kindOf(rolloutResource);
+  return kind !== undefined && !isRefusal(kind);
+}
+
+const isSame = (watch: Watch, before: Watch | undefined): boolean =>
+  before !== undefined &&
+  before.suspended === undefined &&
+  before.topics.join() === watch.topics.join() &&
+  before.hidesRollouts === watch.hidesRollouts &&
+  before.expiresAt === watch.expiresAt &&
+  before.createdBy?.userId === watch.createdBy?.userId;
+
+/** Asks Slack anew: the bot may have been invited a moment ago. */
+async function checkChannel({ people }: Deps, channelId: string): Promise<Refusal | null> {
+  const found = await people.channel(channelId, 0);
+  if (isRefusal(found)) return found;
+  if (found.closed === undefined) return null;
+  return refuse(
+    "bad-channel",
+    `The bot is not in #${found.name}, so it can't post there.`,
+    "Invite it with /invite @countersign, and type the command again.",
+  );
+}
+
+interface Chosen {
+  readonly topics: readonly WatchTopic[];
+  readonly leftOut: readonly string[];
+}
+
+/** Without a choice, what the account can't show is left out. What the creator may not read is never left out in silence. */
+async function chooseTopics(
+  deps: Deps,
+  readers: Readers,
+  scope: WatchScope,
+  wanted: readonly WatchTopic[] | null,
+): Promise<Chosen | Refusal> {
+  const refusalsOf = async (topics: readonly WatchTopic[], check: (topic: WatchTopic) => Promise<Refusal | null>) => {
+    const all = await Promise.all(topics.map(check));
+    return { passed: topics.filter((_, index) => all[index] === null), refusals: all.filter(isRefusal) };
+  };
+  const shown = await refusalsOf(wanted ?? watchTopics, (topic) => checkAccount(deps, readers.account, scope, topic));
+  const [first] = shown.refusals;
+  const unanswered = shown.refusals.find(isUnanswered);
+  if (unanswered !== undefined) return unanswered;
+  // Alerts alone say nothing of the account's rights in the cluster.
+  if (first !== undefined && (wanted !== null || shown.passed.every((topic) => topic === "alerts"))) return first;
+  const { passed, refusals } = await refusalsOf(shown.passed, (topic) => checkCreator(deps, readers, scope, topic));
+  const refusal = refusals.find(isUnanswered) ?? refusals[0];
+  if (refusal === undefined) {
+    const told = shown.refusals.filter(({ code }) => code !== "no-such-system");
+    return { topics: passed, leftOut: told.map((one) => `Left out: ${one.message}`) };
+  }
+  if (isUnanswered(refusal)) return refusal;
+  if (scope.namespace === null)
+    return { ...refusal, hint: "Name a namespace that you may read, as in `/ops watch shop --selector team=payments`" };
+  if (passed.length === 0) return refusal;
+  return { ...refusal, hint: `You may watch less: \`/ops watch ${argumentsOf(scope)} --topics ${passed.join()}\`` };
+}
+
+function describe(watches: readonly Watch[], does: string, notes: ReadonlySet<string>): Message {
+  const lines = watches.map(({ scope, topics, expiresAt }) => [
+    `This channel ${does} `,
+    bold(formatScope(scope)),
+    ...(expiresAt === undefined ? [] : [" until ", time(expiresAt)]),
+    `: ${formatTopics(topics)}.`,
+  ]);
+  const by = watches[0]?.createdBy;
+  const parts: readonly Part[] = [
+    ...lines.map((text) => ({ kind: "text", icon: "ok", text }) as const),
+    ...[...notes].map((note) => ({ kind: "small", text: [note] }) as const),
+    {
+      kind: "small",
+      text: [...(by ? ["By ", mention(by.userId), ". "] : []), ...sentence("To end it: `/ops unwatch`")],
+    },
+  ];
+  return message(lines.map(plainText).join(" "), parts);
+}

@@ -1,0 +1,83 @@
+// Works out the watches that the configuration and annotations ask for. Pure.
+import type { WatchChannelConfig, WatchesConfig } from "../../../core/config/config.ts";
+import { labelSelectorOf } from "../../../core/kube/label-selector.ts";
+import { readTopics, type Watch, type WatchScope, watchTopics, workloadOf } from "../../../core/records/watch.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { redact } from "../../../core/secrets/secrets.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
+import { type Annotated, topicsAnnotation } from "./annotations.ts";
+import { maxAnnotated, maxIgnored } from "./limits.ts";
+import { watchId } from "./stored.ts";
+
+export type Declared = Pick<Watch, "id" | "source" | "channelId" | "scope" | "topics" | "account" | "suspended">;
+
+export interface Declarations {
+  readonly config: WatchesConfig;
+  readonly clusters: readonly string[];
+  /** By their names in the configuration. null: the bot sees no such channel. Absent: Slack has not said. */
+  readonly channelIds: ReadonlyMap<string, string | null>;
+  readonly annotated: readonly Annotated[];
+}
+
+/** What people write between several names, JSON and YAML lists included. */
+const separators = /[\s,;[\]"']+/;
+const maxChannelsNamed = 10;
+
+const bare = (channel: string): string => channel.replace(/^#/, "").toLowerCase();
+const quoted = (text: string): string => `“${oneLine(redact(text), 80)}”`;
+
+/** `undecided` are the ids of those whose channel Slack has not named yet. */
+export function declaredWatches(given: Declarations): { watches: readonly Declared[]; undecided: ReadonlySet<string> } {
+  const { config, channelIds } = given;
+  const byId = new Map<string, Declared>();
+  const undecided = new Set<string>();
+  const add = (entry: WatchChannelConfig, wanted: Pick<Declared, "source" | "scope" | "topics">): void => {
+    const id = watchId(wanted.source, entry.channel, wanted.scope);
+    const channelId = channelIds.get(entry.channel);
+    const topics = watchTopics.filter((one) => wanted.topics.includes(one) || byId.get(id)?.topics.includes(one));
+    const lacks = channelId === null ? { suspended: `The bot can't find the channel ${entry.channel}.` } : {};
+    const account = entry.account ?? config.account ?? "";
+    if (channelId === undefined) undecided.add(id);
+    else byId.set(id, { ...wanted, id, channelId: channelId ?? "", topics, account, ...lacks });
+  };
+  for (const entry of config.channels)
+    for (const watch of entry.watch)
+      for (const cluster of watch.clusters ?? given.clusters)
+        add(entry, { source: "configuration", scope: scopeOf(cluster, watch), topics: watch.topics ?? watchTopics });
+  const ignored: Declared[] = [];
+  const configured = byId.size;
+  for (const { scope, channels, topics: written } of given.annotated) {
+    const topics = written.trim() === "" ? watchTopics : readTopics(written);
+    for (const name of new Set(channels.split(separators).filter(Boolean).slice(0, maxChannelsNamed).map(bare))) {
+      const entry = config.channels.find(({ channel }) =>
+        [channel, channelIds.get(channel) ?? channel].map(bare).includes(name),
+      );
+      const ignore = (suspended: string) =>
+        ignored.push({
+          id: watchId("annotation", name, scope),
+          source: "annotation",
+          channelId: "",
+          scope,
+          topics: [],
+          suspended,
+        });
+      if (entry === undefined) ignore(`${quoted(name)} is not among the channels that the bot's admin has listed.`);
+      else if (isRefusal(topics)) ignore(`${topicsAnnotation} has ${quoted(written)}. ${topics.hint}`);
+      else if (byId.size - configured >= maxAnnotated) ignore(`Annotations can begin at most ${maxAnnotated} watches.`);
+      else add(entry, { source: "annotation", scope, topics });
+    }
+  }
+  return { watches: [...byId.values(), ...ignored.slice(0, maxIgnored)], undecided };
+}
+
+function scopeOf(cluster: string, written: WatchChannelConfig["watch"][number]): WatchScope {
+  const workload = written.workload === undefined ? undefined : workloadOf(written.workload);
+  const selector = written.selector === undefined ? undefined : labelSelectorOf(written.selector);
+  if (workload === null || isRefusal(selector)) throw new Error("the configuration let a wrong watch through");
+  return {
+    cluster,
+    namespace: written.namespace ?? null,
+    ...(workload && { workload }),
+    ...(selector && { selector }),
+  };
+}

@@ -1,0 +1,58 @@
+// Tells whether a workload, or every workload of a namespace or cluster, is healthy.
+import { numberAt } from "../../../core/json/json.ts";
+import type { Cluster, Overview, OverviewScope, WorkloadRow } from "../../../core/ports/clusters.ts";
+import type { WatchScope } from "../../../core/records/watch.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { counted } from "../../../core/text/plural.ts";
+import { rolloutResource, rolloutState } from "../../../kubernetes/argo-rollout.ts";
+import { formatScope } from "../model/format.ts";
+
+export type Health =
+  | { readonly kind: "healthy"; readonly says: string }
+  | { readonly kind: "unhealthy" | "gone" | "unknown" };
+
+const overviewScope = ({ namespace }: WatchScope): OverviewScope =>
+  namespace === null ? { kind: "cluster" } : { kind: "namespace", namespace };
+
+/** null for a Rollout, which no cache holds. */
+export function cachedHealth(cluster: Cluster, scope: WatchScope): Health | null {
+  return scope.workload?.kind === "Rollout" ? null : healthIn(cluster.overview(overviewScope(scope)), scope);
+}
+
+export async function readHealth(cluster: Cluster, scope: WatchScope): Promise<Health | Refusal> {
+  if (scope.workload?.kind === "Rollout") return rolloutHealth(cluster, scope.namespace, scope.workload.name);
+  const overview = await cluster.lookOver(overviewScope(scope));
+  if (isRefusal(overview)) return overview;
+  if (overview?.isPartial !== true) return healthIn(overview, scope);
+  const place = formatScope({ cluster: scope.cluster, namespace: scope.namespace });
+  return refuse("cluster-forbids", `You may not list all workloads and pods in ${place}.`, "See `/ops whoami`");
+}
+
+const isReady = ({ health, ready, desired }: WorkloadRow): boolean =>
+  health === "healthy" || (health === "paused" && ready >= desired);
+
+function healthIn(overview: Overview | null, { workload }: WatchScope): Health {
+  if (overview === null || !overview.live) return { kind: "unknown" };
+  const { workloads, troubled, pods } = overview;
+  if (workload === undefined) {
+    if (workloads.length + pods.total === 0) return { kind: "gone" };
+    // The pods of a failed Job stay until somebody deletes them.
+    const hasTrouble = troubled.some((pod) => !/^(?:Cron)?Job\//.test(pod.workload));
+    const isWell = !hasTrouble && workloads.every((row) => isReady(row) || row.health === "scaled-to-zero");
+    return isWell ? { kind: "healthy", says: `${counted(pods.ready, "pod")} ready` } : { kind: "unhealthy" };
+  }
+  const row = workloads.find(({ object }) => object.kind.kind === workload.kind && object.name === workload.name);
+  if (row === undefined) return { kind: "gone" };
+  return isReady(row) ? { kind: "healthy", says: row.says } : { kind: "unhealthy" };
+}
+
+async function rolloutHealth(cluster: Cluster, namespace: string | null, name: string): Promise<Health | Refusal> {
+  const kind = await cluster.kindOf(rolloutResource);
+  const rollout = isRefusal(kind) ? kind : await cluster.read({ cluster: cluster.info.name, kind, namespace, name });
+  if (isRefusal(rollout)) return rollout;
+  if (rollout === null) return { kind: "gone" };
+  const { isSeen, phase } = rolloutState(rollout);
+  const [ready, desired] = [numberAt(rollout, 0, "status", "readyReplicas"), numberAt(rollout, 1, "spec", "replicas")];
+  const isWell = isSeen && phase === "Healthy" && ready >= desired && desired > 0;
+  return isWell ? { kind: "healthy", says: `${ready} of ${desired} ready` } : { kind: "unhealthy" };
+}

@@ -1,0 +1,152 @@
+// Decides when a watch's rights are checked again, and acts on the verdict.
+// A check takes some twenty calls. So it runs before a watch posts and after a change of the policy, and only rarely otherwise.
+import { bold } from "../../../core/messages/message.ts";
+import { notice } from "../../../core/messages/notice.ts";
+import type { Watch } from "../../../core/records/watch.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
+import { formatScope } from "../model/format.ts";
+import type { LoopDeps } from "../topic.ts";
+import { stopWatch } from "./stop.ts";
+import { isUnchanged, tell, watchesChanged } from "./stored.ts";
+import { judgeWatch, type Verdict } from "./verdict.ts";
+
+/** A watch posts without another check for this long. */
+const freshMs = 5_000;
+const retryMs = 10_000;
+/** Between the checks that a new policy or the end of an outage makes due. */
+const paceMs = 1_000;
+/** Between two checks of watches that have nothing to post. They take turns. */
+const turnMs = (count: number): number => (count <= 20 ? minuteMs / 2 : minuteMs);
+/** So many checks in a minute ask Slack anew. Further ones use its cached answers, and one listing for all channels. */
+const maxFreshChecks = 10;
+
+interface Checked {
+  readonly at: number;
+  /** The record that was checked, and the policy of then. */
+  readonly of: string;
+  readonly verdict: Verdict;
+}
+
+const holdsAsStored = (verdict: Verdict, { account, hidesRollouts }: Watch): boolean =>
+  verdict.kind === "holds" && verdict.account === account && verdict.hidesRollouts === hidesRollouts;
+
+export class Rechecks {
+  readonly #loop: LoopDeps;
+  readonly #checked = new Map<string, Checked>();
+  readonly #running = new Map<string, Promise<Verdict>>();
+  #freshChecksAt: readonly number[] = [];
+  readonly #turnAt: { active: number; suspended: number };
+
+  constructor(loop: LoopDeps) {
+    this.#loop = loop;
+    const now = loop.handling.deps.clock.now();
+    this.#turnAt = { active: now, suspended: now };
+  }
+
+  isPaused({ id }: Watch): boolean {
+    return this.#checked.get(id)?.verdict.kind === "unknown";
+  }
+
+  async holds(watch: Watch): Promise<boolean> {
+    const last = this.#checked.get(watch.id);
+    const ageMs = this.#loop.handling.deps.clock.now() - (last?.at ?? 0);
+    const isFresh = last?.of === this.#keyOf(watch) && ageMs >= 0 && ageMs < freshMs;
+    const verdict = isFresh ? last.verdict : await this.#check(watch);
+    return holdsAsStored(verdict, watch);
+  }
+
+  /** Starts the checks that are due, and returns when to call it again. */
+  startDue(watches: readonly Watch[]): number {
+    const { clock, policy } = this.#loop.handling.deps;
+    const now = clock.now();
+    const ids = new Set(watches.map(({ id }) => id));
+    for (const id of this.#checked.keys()) if (!ids.has(id)) this.#checked.delete(id);
+    const lastAt = ({ id }: Watch): number => this.#checked.get(id)?.at ?? 0;
+    const idle = watches.filter(({ id }) => !this.#running.has(id)).sort((a, b) => lastAt(a) - lastAt(b));
+    const { digest } = policy();
+    const urgent = idle.find((one) =>
+      this.isPaused(one)
+        ? Math.abs(now - lastAt(one)) >= retryMs
+        : one.policy !== digest && this.#checked.get(one.id)?.of !== this.#keyOf(one),
+    );
+    if (urgent !== undefined) void this.#check(urgent);
+    if (urgent !== undefined || this.#running.size > 0) return now + paceMs;
+    const everyMs = turnMs(watches.length);
+    // Suspended watches have turns of their own, so that they go on soon.
+    for (const group of ["active", "suspended"] as const) {
+      if (Math.abs(now - this.#turnAt[group]) < everyMs) continue;
+      this.#turnAt[group] = now;
+      const next = idle.find(({ suspended }) => (suspended === undefined) === (group === "active"));
+      if (next !== undefined) void this.#check(next);
+    }
+    const nextTurn = Math.min(this.#turnAt.active, this.#turnAt.suspended) + everyMs;
+    return idle.some((one) => this.isPaused(one)) ? Math.min(nextTurn, now + retryMs) : nextTurn;
+  }
+
+  #keyOf(watch: Watch): string {
+    const { policy: _, ...rest } = watch;
+    return JSON.stringify([rest, this.#loop.handling.deps.policy().digest]);
+  }
+
+  /** Never rejects. */
+  #check(watch: Watch): Promise<Verdict> {
+    const running = this.#running.get(watch.id);
+    // The one under way may be of an earlier record or policy.
+    if (running !== undefined)
+      return running.then(() => {
+        const last = this.#checked.get(watch.id);
+        return last?.of === this.#keyOf(watch) ? last.verdict : this.#check(watch);
+      });
+    const check = this.#judge(watch).finally(() => this.#running.delete(watch.id));
+    this.#running.set(watch.id, check);
+    return check;
+  }
+
+  async #judge(watch: Watch): Promise<Verdict> {
+    const { handling, signal } = this.#loop;
+    const { deps } = handling;
+    const [of, { digest }, wasPaused] = [this.#keyOf(watch), deps.policy(), this.isPaused(watch)];
+    let verdict: Verdict = { kind: "unknown" };
+    try {
+      const isFresh = this.#mayAskAnew();
+      if (!isFresh) await deps.people.loadChannels?.();
+      const found = await judgeWatch(deps, watch, isFresh);
+      if (!signal.aborted) await this.#apply(watch, found, digest);
+      verdict = found;
+    } catch (error) {
+      if (!signal.aborted)
+        deps.log.warn("a watch's rights could not be checked", { watch: watch.id, error: String(error) });
+    }
+    this.#checked.set(watch.id, { at: deps.clock.now(), of, verdict });
+    if (wasPaused !== this.isPaused(watch)) watchesChanged(deps);
+    return verdict;
+  }
+
+  #mayAskAnew(): boolean {
+    const now = this.#loop.handling.deps.clock.now();
+    const recent = this.#freshChecksAt.filter((at) => Math.abs(now - at) < minuteMs);
+    this.#freshChecksAt = recent.length < maxFreshChecks ? [...recent, now] : recent;
+    return recent.length < maxFreshChecks;
+  }
+
+  async #apply(watch: Watch, verdict: Verdict, policy: NonNullable<Watch["policy"]>): Promise<void> {
+    const { handling, transact } = this.#loop;
+    const { deps } = handling;
+    const { suspended, hidesRollouts: _, ...going } = watch;
+    if (verdict.kind === "unknown") return;
+    const isKnown =
+      verdict.kind === "holds"
+        ? suspended === undefined && holdsAsStored(verdict, watch) && watch.policy === policy
+        : suspended === verdict.says;
+    if (isKnown) return;
+    await transact(async (tx) => {
+      if (!(await isUnchanged(tx, watch))) return;
+      if (verdict.kind === "stops") return stopWatch(deps, tx, watch, verdict);
+      const { account, hidesRollouts } = verdict;
+      await tx.watches.put({ ...going, account, policy, ...(hidesRollouts && { hidesRollouts }) });
+      const goesOn = notice("ok", ["The watch of ", bold(formatScope(watch.scope)), " goes on."]);
+      if (suspended !== undefined) await tell(deps, tx, watch.channelId, goesOn);
+    });
+    watchesChanged(deps);
+  }
+}

@@ -1,0 +1,133 @@
+// Keeps the stored watches equal to what the configuration and annotations ask for.
+// They are stored so that they have a start, audit events, and a line in `watches` on every replica.
+import type { Watch } from "../../../core/records/watch.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
+import type { LoopDeps } from "../topic.ts";
+import { findChannel } from "./account.ts";
+import { Annotations } from "./annotations.ts";
+import { type Declared, declaredWatches } from "./declared.ts";
+import { putWatch, removeWatch, watchesChanged } from "./stored.ts";
+
+const retryMs = 15_000;
+/** Looking for a channel that does not exist lists all channels of the workspace. */
+const lookAgainMs = 10 * minuteMs;
+/** A transaction holds up all others. */
+const maxWrites = 50;
+
+export class Reconciler {
+  readonly #loop: LoopDeps;
+  readonly #wake: () => void;
+  #following: { readonly annotations: Annotations; readonly stop: AbortController } | null = null;
+  #channelIds = new Map<string, string | null>();
+  #policy = "";
+  #lookAt = 0;
+  #isDue = true;
+  #isRunning = false;
+
+  constructor(loop: LoopDeps, wake: () => void) {
+    this.#loop = loop;
+    this.#wake = wake;
+  }
+
+  /** Returns when to call it again. */
+  startDue(): number {
+    const { clock, policy, log } = this.#loop.handling.deps;
+    const { digest } = policy();
+    if (this.#isRunning) return Number.POSITIVE_INFINITY;
+    const looks = digest !== this.#policy || clock.now() >= this.#lookAt;
+    if (!looks && !this.#isDue) return this.#lookAt;
+    [this.#policy, this.#isDue, this.#isRunning] = [digest, false, true];
+    this.#run(looks)
+      .catch((error) => {
+        if (!this.#loop.signal.aborted)
+          log.warn("declared watches were not stored: retrying", { error: String(error) });
+        this.#lookAt = clock.now() + retryMs;
+      })
+      .finally(() => {
+        this.#isRunning = false;
+        this.#wake();
+      });
+    return Number.POSITIVE_INFINITY;
+  }
+
+  async #run(looks: boolean): Promise<void> {
+    const { handling, transact, signal } = this.#loop;
+    const { deps } = handling;
+    const config = deps.inForce().watches;
+    const annotations = this.#follow(config.channels.length > 0);
+    if (looks) await this.#findChannels(config.channels.map(({ channel }) => channel));
+    const clusters = deps.clusters.all().map(({ name }) => name);
+    const seen = annotations?.snapshot();
+    const annotated = seen?.annotated ?? [];
+    const { watches, undecided } = declaredWatches({ config, clusters, channelIds: this.#channelIds, annotated });
+    const wanted = new Set(watches.map(({ id }) => id));
+    // While a cluster is away, a channel that the configuration has dropped still loses its watches.
+    const mayStay = ({ id, source, scope, channelId, account }: Watch): boolean =>
+      undecided.has(id) ||
+      (source === "annotation" &&
+        seen?.knows(scope) === false &&
+        config.channels.some(
+          (one) =>
+            [channelId, undefined].includes(this.#channelIds.get(one.channel) ?? undefined) &&
+            (one.account ?? config.account) === account,
+        ));
+    const differences = (stored: readonly Watch[]) => {
+      const byId = new Map(stored.map((one) => [one.id, one]));
+      const ended = stored.filter((one) => one.source !== "command" && !wanted.has(one.id) && !mayStay(one));
+      const begun = watches.filter((one) => !isStored(one, byId.get(one.id)));
+      return { byId, ended, begun, count: ended.length + begun.length };
+    };
+    if (signal.aborted || differences(await deps.store.watches.all()).count === 0) return;
+    await transact(async (tx) => {
+      const { byId, ended, begun, count } = differences(await tx.watches.all());
+      for (const watch of ended.slice(0, maxWrites))
+        await removeWatch(deps, tx, watch, { actor: null, says: `No ${watch.source} asks for it any more.` });
+      for (const watch of begun.slice(0, maxWrites)) {
+        const before = byId.get(watch.id);
+        const createdAt = before?.channelId === watch.channelId ? before.createdAt : deps.clock.now();
+        await putWatch(deps, tx, { ...watch, createdAt, policy: deps.policy().digest }, null);
+      }
+      this.#isDue ||= count > maxWrites;
+    });
+    watchesChanged(deps);
+  }
+
+  /** Without a channel to choose, nobody follows annotations. */
+  #follow(isWanted: boolean): Annotations | null {
+    if (!isWanted) {
+      this.#following?.stop.abort();
+      this.#following = null;
+    } else if (this.#following === null) {
+      const stop = new AbortController();
+      const signal = AbortSignal.any([this.#loop.signal, stop.signal]);
+      const annotations = new Annotations(this.#loop.handling.deps, signal, () => {
+        this.#isDue = true;
+        this.#wake();
+      });
+      this.#following = { annotations, stop };
+    }
+    return this.#following?.annotations ?? null;
+  }
+
+  async #findChannels(names: readonly string[]): Promise<void> {
+    const { deps } = this.#loop.handling;
+    const ids = new Map<string, string | null>();
+    for (const name of names) {
+      const id = await findChannel(deps, name);
+      if (isRefusal(id)) break;
+      ids.set(name, id);
+    }
+    const isOneMissing = [...ids.values()].includes(null);
+    const inMs = ids.size < names.length ? retryMs : isOneMissing ? lookAgainMs : Number.POSITIVE_INFINITY;
+    this.#channelIds = ids;
+    this.#lookAt = deps.clock.now() + inMs;
+  }
+}
+
+/** Of a watch with a channel, `suspended` is set by the checks of its rights. */
+const isStored = (wanted: Declared, stored: Watch | undefined): boolean =>
+  stored?.channelId === wanted.channelId &&
+  stored.account === wanted.account &&
+  stored.topics.join() === wanted.topics.join() &&
+  (wanted.channelId !== "" || stored.suspended === wanted.suspended);

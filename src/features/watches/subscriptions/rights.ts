@@ -1,0 +1,162 @@
+// Decides whether an account may read what a topic shows, and whether a watch's creator may read the same.
+import { decidePolicy } from "../../../approvals/policy/policy.ts";
+import { questionOf } from "../../../approvals/policy/question.ts";
+import { singularOf } from "../../../core/kube/kube.ts";
+import type { Person } from "../../../core/person.ts";
+import { policyRequesterOf } from "../../../core/policy/policy.ts";
+import { type Watch, type WatchScope, type WatchTopic, watchedResource } from "../../../core/records/watch.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Target } from "../../../core/verbs/params.ts";
+import { denied } from "../../../dispatch/decide/denied.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { mayRead } from "../../../dispatch/names/may-read.ts";
+import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
+import { placesOf } from "../../../kubernetes/live/places.ts";
+import { watchesUser } from "../../../kubernetes/rbac-watches.ts";
+import { selectorText } from "../../../kubernetes/selector.ts";
+import { formatScope, targetOf } from "../model/format.ts";
+import { accessTo, topicReads } from "../model/reads.ts";
+import { readRule } from "../model/setup.ts";
+
+/** Slack or the cluster did not answer, so nothing is known about any right. */
+export const isUnanswered = ({ code }: Refusal): boolean =>
+  ["identity-unknown", "cluster-unreachable", "cluster-rejects", "busy"].includes(code);
+
+export const placeOf = ({ cluster, namespace }: WatchScope): Target =>
+  namespace === null ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace };
+
+/** Asks the policy about `watch` itself, as if it were typed now. */
+export function checkMayWatch(
+  deps: Deps,
+  person: Person,
+  { scope, topics, isUntilHealthy }: Pick<Watch, "scope" | "topics" | "isUntilHealthy">,
+): Refusal | null {
+  const { workload, selector } = scope;
+  const resource = workload && watchedResource(workload.kind);
+  const object = workload && { kind: singularOf(resource ?? ""), name: workload.name, labelsKnown: false as const };
+  const args = {
+    target: targetOf({ ...scope, ...(workload && resource && { workload: { ...workload, kind: resource } }) }),
+    ...(selector && { selector: selectorText(selector) }),
+    ...(isUntilHealthy ? { until: "healthy" } : { topics: topics.join() }),
+  };
+  const places = placesOf(deps.clusters, placeOf(scope)).map((place) => ({ ...place, ...object }));
+  const asked = { who: policyRequesterOf(person), beneficiary: null, now: deps.clock.now(), dryRun: false, risks: [] };
+  const decision = decidePolicy(deps.policy(), questionOf({ verb: "watch", verbKind: "own", args, places, ...asked }));
+  return decision.kind === "deny" ? denied(decision, { verb: "watch" }) : null;
+}
+
+function allows(deps: Deps, person: Person, scope: WatchScope, { verb, system }: Read): boolean {
+  const place = system === undefined ? placeOf(scope) : ({ kind: "system", system, cluster: scope.cluster } as const);
+  return mayRead(deps, person, { verb, places: [place] });
+}
+
+interface Read {
+  readonly verb: string;
+  readonly system?: string | undefined;
+}
+
+/** Those of the resources that the person may not read there. */
+async function forbiddenTo(
+  { clusters }: Deps,
+  person: Person,
+  { cluster: name, namespace }: WatchScope,
+  resources: readonly string[],
+): Promise<readonly string[] | Refusal> {
+  const cluster = clusters.as({ kind: "person", person, role: null }).get(name);
+  if (cluster === null) return refuse("no-such-cluster", `The cluster ${name} is no longer configured.`, "");
+  const answers = await Promise.all(resources.map((one) => cluster.mayRead(accessTo(one, namespace))));
+  return answers.find(isRefusal) ?? resources.filter((_, index) => answers[index] !== true);
+}
+
+/** It makes no call. */
+function checkAccountPolicy(deps: Deps, account: Person, scope: WatchScope, topic: WatchTopic): Refusal | null {
+  const { system, needs } = topicReads[topic];
+  if (system !== undefined && deps.systems.instances(system).length === 0)
+    return refuse("no-such-system", `The topic ${topic} needs ${system}, which is not configured.`, "Leave it out.");
+  const verb = needs.verbs.find((one) => !allows(deps, account, scope, { verb: one, system }));
+  if (verb === undefined) return null;
+  const rule = readRule(account.account.userId.replace("account:", ""), system);
+  return forAdmin(
+    "no-rule",
+    `The policy does not let the account “${account.name}” use “${verb}” on ${formatScope(scope)}.`,
+    `If watches should show it, the bot's admin can add the rule ${rule}`,
+  );
+}
+
+export async function checkAccount(
+  deps: Deps,
+  account: Person,
+  scope: WatchScope,
+  topic: WatchTopic,
+): Promise<Refusal | null> {
+  const byPolicy = checkAccountPolicy(deps, account, scope, topic);
+  // An account that is bound in some namespaces shows those.
+  if (byPolicy !== null || scope.namespace === null) return byPolicy;
+  const missing = await forbiddenTo(deps, account, scope, topicReads[topic].needs.resources);
+  const user = account.runsAs?.user;
+  const print = `apply the output of countersign rbac --cluster ${scope.cluster}`;
+  if (isRefusal(missing))
+    return missing.code === "cluster-forbids"
+      ? forAdmin(missing.code, `The bot may not act as ${user} in ${scope.cluster}.`, `Its admin must ${print}.`)
+      : missing;
+  if (missing.length === 0) return null;
+  const bind = `run kubectl -n ${scope.namespace} create rolebinding watches --clusterrole view --user ${user}`;
+  return forAdmin(
+    "cluster-forbids",
+    `The account “${account.name}” may not list ${missing.join(", ")} in ${scope.cluster}:${scope.namespace}.`,
+    `The cluster's admin can ${user === watchesUser ? print : bind}`,
+  );
+}
+
+const forAdmin = (...said: Parameters<typeof refuse>): Refusal => ({ ...refuse(...said), byOthers: true });
+
+export interface Readers {
+  readonly creator: Person;
+  readonly account: Person;
+}
+
+/** Refuses if the topic would show the channel something that the creator may not read. */
+export async function checkCreator(
+  deps: Deps,
+  { creator, account }: Readers,
+  scope: WatchScope,
+  topic: WatchTopic,
+): Promise<Refusal | null> {
+  const { system, needs, shows } = topicReads[topic];
+  const place = formatScope({ cluster: scope.cluster, namespace: scope.namespace });
+  const lacks = (code: Refusal["code"], what: string, hint: string) =>
+    refuse(code, `${creator.name} may not ${what}, which the topic ${topic} shows.`, hint);
+  const verbs = [...needs.verbs, ...shows.verbs];
+  // Diagnoses and alerts come with figures and plots.
+  const signals = system !== undefined || verbs.includes("diagnose") ? deps.systems.signals() : [];
+  const reads: readonly Read[] = [
+    ...verbs.map((verb) => ({ verb, system })),
+    ...signals.map((one) => ({ verb: "diagnose", system: one.system })),
+  ];
+  const read = reads.find((one) => !allows(deps, creator, scope, one) && allows(deps, account, scope, one));
+  if (read !== undefined) {
+    const what = read.system === undefined ? `use “${read.verb}” on ${place}` : `read ${read.system}`;
+    return lacks("denied-by-policy", what, `Details: \`/ops can-i ${read.verb.replace(" ", "-")}\``);
+  }
+  const named = scope.workload?.kind === "Rollout" ? [rolloutResource] : [];
+  const missing = await forbiddenTo(deps, creator, scope, [...needs.resources, ...shows.resources, ...named]);
+  if (isRefusal(missing)) return missing;
+  const optional = missing.filter((one) => !needs.resources.includes(one));
+  const unseen = await forbiddenTo(deps, account, scope, optional);
+  if (isRefusal(unseen)) return unseen;
+  const shown = missing.filter((one) => !unseen.includes(one));
+  if (shown.length === 0) return null;
+  const hint = "Ask somebody who may, or the bot's admin to configure the watch.";
+  return { ...lacks("cluster-forbids", `read ${shown.join(", ")} in ${place}`, hint), byOthers: true };
+}
+
+/** Kubernetes' role `view` lacks Rollouts, and most clusters have none. So they are left out, and no watch is refused for them. */
+export async function mustHideRollouts(
+  deps: Deps,
+  creator: Person,
+  { scope, topics }: Pick<Watch, "scope" | "topics">,
+): Promise<boolean | Refusal> {
+  if (!topics.includes("releases") && !topics.includes("outside-changes")) return false;
+  const missing = await forbiddenTo(deps, creator, scope, [rolloutResource]);
+  return isRefusal(missing) ? missing : missing.length > 0;
+}

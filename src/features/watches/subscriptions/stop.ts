@@ -1,0 +1,57 @@
+// Stops a watch that no longer holds, and says so once.
+import { bold, type Message, type Text } from "../../../core/messages/message.ts";
+import { notice } from "../../../core/messages/notice.ts";
+import type { Tx } from "../../../core/ports/store.ts";
+import type { Watch } from "../../../core/records/watch.ts";
+import { sentence } from "../../../core/verbs/command-text.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { argumentsOf, formatScope } from "../model/format.ts";
+import { removeWatch, tell, watchesChanged } from "./stored.ts";
+
+export interface Stop {
+  readonly says: string;
+  /** `channel`: nothing may be posted there any more. `sign-in`: the creator's groups are too old to tell. */
+  readonly cause: "channel" | "rights" | "sign-in" | "expiry";
+}
+
+/** A watch from the configuration or an annotation is only suspended: it would begin again at once. */
+export async function stopWatch(deps: Deps, tx: Tx, watch: Watch, { says, cause }: Stop): Promise<void> {
+  const ends = watch.source === "command" && cause !== "sign-in";
+  if (ends) await removeWatch(deps, tx, watch, { actor: null, says });
+  else if (watch.suspended !== says) await tx.watches.put({ ...watch, suspended: says });
+  if (!ends && watch.suspended !== undefined) return;
+  const to = cause === "channel" ? watch.createdBy?.userId : watch.channelId;
+  if (to !== undefined) await tell(deps, tx, to, stopNotice(watch, { says, cause }, ends));
+}
+
+function stopNotice({ scope, channelId }: Watch, { says, cause }: Stop, ends: boolean): Message {
+  const where: Text = cause === "channel" ? [" in ", { kind: "channel", channelId }] : [];
+  const again = ends && cause !== "channel" ? ` To begin it again: \`/ops watch ${argumentsOf(scope)}\`` : "";
+  const text = ["The watch of ", bold(formatScope(scope)), ...where, ends ? " has ended. " : " is suspended. "];
+  return notice(cause === "expiry" ? "info" : "warn", [...text, ...sentence(says + again)]);
+}
+
+export const closedChannel = {
+  archived: "Its channel was archived.",
+  "not-a-member": "The bot was removed from its channel.",
+  gone: "Its channel was deleted, or the bot was removed from it.",
+} as const;
+
+/** Source: docs.slack.dev/reference/methods/chat.postMessage */
+const byError: readonly (readonly [string, string])[] = [
+  ["is_archived", closedChannel.archived],
+  ["not_in_channel", closedChannel["not-a-member"]],
+  ["channel_not_found", closedChannel.gone],
+];
+
+/** Slack has refused a message for good. Most reasons are about the message, and stop nothing. */
+export async function stopInChannel(deps: Deps, channelId: string, reason: string): Promise<void> {
+  const [, says] = byError.find(([code]) => reason.includes(code)) ?? [];
+  const isHere = (watch: Watch): boolean => watch.channelId === channelId && watch.isUntilHealthy !== true;
+  if (says === undefined || !(await deps.store.watches.all()).some(isHere)) return;
+  await deps.store.transact(async (tx) => {
+    for (const watch of (await tx.watches.all()).filter(isHere))
+      await stopWatch(deps, tx, watch, { says, cause: "channel" });
+  });
+  watchesChanged(deps);
+}

@@ -1,0 +1,65 @@
+// Stores the begin and the end of a watch together with their audit events.
+import { digestOf, shortDigest } from "../../../core/json/digest.ts";
+import type { Message } from "../../../core/messages/message.ts";
+import type { Person } from "../../../core/person.ts";
+import type { Store, Tx } from "../../../core/ports/store.ts";
+import { postTo } from "../../../core/records/outbox.ts";
+import type { Watch, WatchScope } from "../../../core/records/watch.ts";
+import { appendAudit } from "../../../dispatch/append-audit.ts";
+import { plainEvent } from "../../../dispatch/audit-events.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { argumentsOf, formatScope } from "../model/format.ts";
+import { wakeupOf } from "../wake.ts";
+
+/** The same for the same channel and scope, so that a repeated watch replaces the first. */
+export function watchId(source: Watch["source"], channel: string, scope: WatchScope): string {
+  return `w-${shortDigest(digestOf([source, channel, argumentsOf(scope)]))}`;
+}
+
+export async function putWatch(deps: Deps, tx: Tx, watch: Watch, actor: Person | null): Promise<void> {
+  await record(deps, tx, watch, { actor, says: null });
+  await tx.watches.put(watch);
+}
+
+export interface Ending {
+  readonly actor: Person | null;
+  readonly says: string;
+}
+
+export async function removeWatch(deps: Deps, tx: Tx, watch: Watch, ending: Ending): Promise<void> {
+  await record(deps, tx, watch, ending);
+  await tx.watches.remove(watch.id);
+}
+
+type Recorded = Pick<Ending, "actor"> & { readonly says: string | null };
+
+/** A watch without a channel never began. */
+async function record(deps: Deps, tx: Tx, watch: Watch, { actor, says }: Recorded): Promise<void> {
+  const { id, source, scope, topics, channelId: channel } = watch;
+  if (channel === "") return;
+  const details = { watch: id, source, scope: formatScope(scope), topics: [...topics], ...(says !== null && { says }) };
+  const event = plainEvent(says === null ? "watch.started" : "watch.ended", { actor, channel, details });
+  await appendAudit(tx, event, deps.channels.audit);
+}
+
+/** `to` is a channel or a person. The caller's transaction makes sure that it is said once. */
+export function tell({ random }: Deps, tx: Tx, to: string, said: Message): Promise<void> {
+  return tx.outbox.put(postTo(to, `watches:${Buffer.from(random(12)).toString("hex")}`, said));
+}
+
+/** Whether nobody has changed or ended the watch since it was read. */
+export async function isUnchanged(tx: Tx, watch: Watch): Promise<boolean> {
+  return JSON.stringify(await tx.watches.get(watch.id)) === JSON.stringify(watch);
+}
+
+const revisions = new WeakMap<Store, number>();
+
+/** Grows whenever this process has changed a watch, so that the loop reads them only then. */
+export const revisionOf = (store: Store): number => revisions.get(store) ?? 0;
+
+/** Call it after the transaction. */
+export function watchesChanged({ store, nudge }: Deps): void {
+  revisions.set(store, revisionOf(store) + 1);
+  wakeupOf(store).wake();
+  nudge();
+}

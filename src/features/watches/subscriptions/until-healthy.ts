@@ -1,0 +1,146 @@
+// `watch … until healthy`: tells one person once, if they may still read it then.
+import { bold, type Message, time } from "../../../core/messages/message.ts";
+import { notice } from "../../../core/messages/notice.ts";
+import { type Person, refOf } from "../../../core/person.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { Watch, WatchScope } from "../../../core/records/watch.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { formatSecondsToHours } from "../../../core/time/duration.ts";
+import { sentence } from "../../../core/verbs/command-text.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { mayRead } from "../../../dispatch/names/may-read.ts";
+import { formatScope, targetOf } from "../model/format.ts";
+import type { LoopDeps } from "../topic.ts";
+import { cachedHealth, type Health, readHealth } from "./health.ts";
+import { checkLimits } from "./limits.ts";
+import { checkMayWatch, isUnanswered, placeOf } from "./rights.ts";
+import { isUnchanged, putWatch, removeWatch, tell, watchesChanged, watchId } from "./stored.ts";
+
+/** A pod that crashes is ready for a moment after each start. */
+const steadyMs = 15_000;
+/** For what the caches don't hold, and after a call that got no answer. */
+const askAgainMs = 10_000;
+
+export async function beginUntilHealthy(
+  deps: Deps,
+  person: Person,
+  scopes: readonly WatchScope[],
+  forMs: number,
+): Promise<Message | Refusal> {
+  const { userId } = person.account;
+  const createdAt = deps.clock.now();
+  const expiresAt = createdAt + forMs;
+  const made = { source: "command", createdBy: refOf(person), createdAt, expiresAt, isUntilHealthy: true } as const;
+  const watches: Watch[] = [];
+  for (const scope of scopes) {
+    const watch = { id: watchId("command", userId, scope), channelId: userId, scope, topics: [], ...made };
+    const health = await healthFor(deps, person, watch);
+    if (isRefusal(health)) return health;
+    if (health.kind === "gone")
+      return refuse("no-such-target", `There is no workload at ${formatScope(scope)}.`, "See `/ops status`");
+    if (health.kind !== "healthy") watches.push(watch);
+  }
+  const names = (some: readonly WatchScope[]) => bold(some.map(formatScope).join(", "));
+  if (watches.length === 0) return notice("ok", [names(scopes), " is healthy now, so there is nothing to wait for."]);
+  const refusal =
+    deps.checkAuditWritable() ??
+    (await deps.store.transact(async (tx) => {
+      const tooMany = checkLimits(await tx.watches.all(), watches);
+      if (tooMany === null) for (const watch of watches) await putWatch(deps, tx, watch, person);
+      return tooMany;
+    }));
+  if (refusal !== null) return refusal;
+  watchesChanged(deps);
+  const waited = names(watches.map(({ scope }) => scope));
+  return notice("wait", ["You get a direct message when ", waited, " is healthy, or else at ", time(expiresAt), "."]);
+}
+
+async function healthFor(deps: Deps, person: Person, watch: Watch): Promise<Health | Refusal> {
+  const { scope } = watch;
+  const denied = checkMayWatch(deps, person, watch);
+  if (denied !== null) return denied;
+  const cluster: Cluster | null = deps.clusters.as({ kind: "person", person, role: null }).get(scope.cluster);
+  if (cluster !== null && mayRead(deps, person, { verb: "status", places: [placeOf(scope)] }))
+    return readHealth(cluster, scope);
+  return refuse(
+    "denied-by-policy",
+    `You may not use “status” on ${formatScope(scope)}.`,
+    "Details: `/ops can-i status`",
+  );
+}
+
+/** The bot's caches say when to look, so that waiting costs no call. What is said is read with the person's rights. */
+export class HealthWaits {
+  readonly #loop: LoopDeps;
+  readonly #steadySince = new Map<string, number>();
+  /** Infinity while a look is under way. */
+  readonly #askAt = new Map<string, number>();
+
+  constructor(loop: LoopDeps) {
+    this.#loop = loop;
+  }
+
+  startDue(watches: readonly Watch[]): void {
+    const { clock, clusters, log } = this.#loop.handling.deps;
+    const now = clock.now();
+    const keys = new Set(watches.map(keyOf));
+    for (const known of [this.#steadySince, this.#askAt])
+      for (const key of known.keys()) if (!keys.has(key)) known.delete(key);
+    for (const watch of watches) {
+      const key = keyOf(watch);
+      const cluster = clusters.get(watch.scope.cluster);
+      const cached = cluster === null ? null : cachedHealth(cluster, watch.scope);
+      const mayBeOver = cached === null || this.#isSteady(key, cached);
+      if ((!mayBeOver && now < (watch.expiresAt ?? 0)) || now < (this.#askAt.get(key) ?? 0)) continue;
+      this.#askAt.set(key, Number.POSITIVE_INFINITY);
+      this.#look(watch)
+        .catch((error) => log.warn("a watch until healthy failed: retrying", { watch: watch.id, error: String(error) }))
+        .finally(() => this.#askAt.set(key, clock.now() + askAgainMs));
+    }
+  }
+
+  #isSteady(key: string, { kind }: Health): boolean {
+    const now = this.#loop.handling.deps.clock.now();
+    if (kind === "unhealthy" || kind === "unknown") this.#steadySince.delete(key);
+    else if (!this.#steadySince.has(key)) this.#steadySince.set(key, now);
+    return now - (this.#steadySince.get(key) ?? now) >= steadyMs;
+  }
+
+  async #look(watch: Watch): Promise<void> {
+    const { handling, transact, signal } = this.#loop;
+    const { deps } = handling;
+    const person = await deps.people.person(watch.channelId);
+    const health = isRefusal(person) ? person : await healthFor(deps, person, watch);
+    const isOver = isRefusal(health) ? !isUnanswered(health) : this.#isSteady(keyOf(watch), health);
+    const now = deps.clock.now();
+    if (signal.aborted || (!isOver && now < (watch.expiresAt ?? 0))) return;
+    const { says, said } = outcomeOf(watch, health, { isOver, now });
+    await transact(async (tx) => {
+      if (!(await isUnchanged(tx, watch))) return;
+      await removeWatch(deps, tx, watch, { actor: null, says });
+      if (!isRefusal(person) || isUnanswered(person)) await tell(deps, tx, watch.channelId, said);
+    });
+    watchesChanged(deps);
+  }
+}
+
+const keyOf = ({ id, createdAt }: Watch): string => `${id} ${createdAt}`;
+
+function outcomeOf(
+  { scope, createdAt }: Watch,
+  health: Health | Refusal,
+  { isOver, now }: { readonly isOver: boolean; readonly now: number },
+): { readonly says: string; readonly said: Message } {
+  const name = bold(formatScope(scope));
+  const waited = formatSecondsToHours(now - createdAt);
+  const ended = (says: string, more = "") => ({
+    says,
+    said: notice("warn", ["Your watch of ", name, " has ended. ", ...sentence(says + more)]),
+  });
+  if (isRefusal(health)) return ended(isOver ? "You may no longer read it." : "It expired, and the state is unknown.");
+  if (health.kind === "gone") return ended("It no longer exists.");
+  if (health.kind === "healthy")
+    return { says: "It is healthy.", said: notice("ok", [name, ` is healthy: ${health.says}. You waited ${waited}.`]) };
+  if (health.kind === "unknown") return ended("It expired, and the state is unknown.");
+  return ended(`It is not healthy after ${waited}.`, ` To see why: \`/ops diagnose ${targetOf(scope)}\``);
+}

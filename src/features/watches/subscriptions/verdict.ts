@@ -1,0 +1,93 @@
+// Checks whether a stored watch still holds: its channel, its account and its creator.
+import type { Watch } from "../../../core/records/watch.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { formatScope } from "../model/format.ts";
+import { accountNamed, accountOfChannel } from "./account.ts";
+import { checkAccount, checkCreator, checkMayWatch, isUnanswered, mustHideRollouts } from "./rights.ts";
+import { closedChannel, type Stop } from "./stop.ts";
+
+export type Verdict =
+  | { readonly kind: "holds"; readonly account: string; readonly hidesRollouts?: true }
+  | { readonly kind: "unknown" }
+  | ({ readonly kind: "stops" } & Stop);
+
+const unknown: Verdict = { kind: "unknown" };
+const stops = (cause: Stop["cause"], says: string): Verdict => ({ kind: "stops", cause, says });
+const verdictOf = (refusal: Refusal): Verdict => (isUnanswered(refusal) ? unknown : stops("rights", refusal.message));
+
+/** `isFresh`: what Slack has said of the channel and the creator is not taken from the cache. */
+export async function judgeWatch(deps: Deps, watch: Watch, isFresh: boolean): Promise<Verdict> {
+  const { scope, topics, createdBy } = watch;
+  const ofChannel = await judgeChannel(deps, watch.channelId, isFresh);
+  if (ofChannel !== null) return ofChannel;
+  // The others have the account of the entry that gave them their channel.
+  const name = createdBy ? await accountOfChannel(deps, watch.channelId, watch.account) : (watch.account ?? "");
+  if (isRefusal(name)) return verdictOf(name);
+  const account = accountNamed(deps, name);
+  if (account === null) return unknown;
+  if (deps.clusters.get(scope.cluster) === null)
+    return stops("rights", `The cluster ${scope.cluster} is no longer configured.`);
+  // A topic that the account can't read shows nothing, and takes nothing from the others.
+  const ofAccount: Refusal[] = [];
+  for (const topic of topics) {
+    const refusal = await checkAccount(deps, account, scope, topic);
+    if (refusal === null) break;
+    ofAccount.push(refusal);
+  }
+  if (ofAccount.some(isUnanswered)) return unknown;
+  if (ofAccount[0] !== undefined && ofAccount.length === topics.length) return verdictOf(ofAccount[0]);
+  if (createdBy === undefined) return { kind: "holds", account: name };
+  if (isFresh)
+    deps.people.forget?.(
+      [createdBy.userId],
+      deps.policy().groups.map(({ name: group }) => group),
+    );
+  const creator = await deps.people.person(createdBy.userId);
+  if (isRefusal(creator))
+    return creator.code === "not-a-member"
+      ? stops("rights", `${createdBy.name}, who began it, is no longer a full member of the workspace.`)
+      : unknown;
+  const lost = await lostRight(deps, watch, { creator, account });
+  if (lost === null) {
+    const hides = await mustHideRollouts(deps, creator, watch);
+    return isRefusal(hides)
+      ? verdictOf(hides)
+      : { kind: "holds", account: name, ...(hides && { hidesRollouts: true }) };
+  }
+  if (isUnanswered(lost)) return unknown;
+  if (creator.isLapsed === true)
+    return stops(
+      "sign-in",
+      `The sign-in of ${creator.name}, who began it, has expired. It goes on after \`/ops login\``,
+    );
+  return verdictOf(lost);
+}
+
+async function lostRight(
+  deps: Deps,
+  watch: Watch,
+  readers: Parameters<typeof checkCreator>[1],
+): Promise<Refusal | null> {
+  const denied = checkMayWatch(deps, readers.creator, watch);
+  if (denied !== null)
+    return {
+      ...denied,
+      message: `The policy no longer lets ${readers.creator.name} watch ${formatScope(watch.scope)}.`,
+    };
+  const all = await Promise.all(watch.topics.map((topic) => checkCreator(deps, readers, watch.scope, topic)));
+  const refusals = all.filter(isRefusal);
+  return refusals.find((one) => !isUnanswered(one)) ?? refusals[0] ?? null;
+}
+
+async function judgeChannel(
+  { people, incidentChannels }: Deps,
+  channelId: string,
+  isFresh: boolean,
+): Promise<Verdict | null> {
+  const channel = await people.channel(channelId, isFresh ? 0 : undefined);
+  if (!isRefusal(channel)) return channel.closed === undefined ? null : stops("channel", closedChannel[channel.closed]);
+  if (channel.code === "shared-channel") return stops("channel", channel.message);
+  const state = await incidentChannels.state(channelId).catch(() => null);
+  return state === "gone" ? stops("channel", closedChannel.gone) : unknown;
+}

@@ -1,0 +1,124 @@
+// Defines a topic: it looks at a cluster for one channel, and says what is open and what is over.
+
+import type { Json, JsonObject } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import type { Message } from "../../core/messages/message.ts";
+import type { Person } from "../../core/person.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
+import type { Store } from "../../core/ports/store.ts";
+import type { AuditEvent } from "../../core/records/audit.ts";
+import type { NamedObject } from "../../core/records/diagnosed-cause.ts";
+import type { Notice, WatchScope, WatchTopic } from "../../core/records/watch.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
+
+/** A watch in one cluster, whatever began it. */
+export interface ActiveWatch {
+  /** The same after a restart. A watch of several clusters has the same id in each. */
+  readonly id: string;
+  readonly channelId: string;
+  readonly account: Person;
+  readonly topics: readonly WatchTopic[];
+  readonly scope: WatchScope;
+  /** When it began. The same after a restart. */
+  readonly since: number;
+  /** Its rights can't be checked just now. Nothing is posted for it, and its notices stay as they are. */
+  readonly isPaused?: true;
+  readonly hidesRollouts?: true;
+}
+
+/** What a topic and the subscriptions get once, when this replica begins to watch. */
+interface WatchingDeps {
+  readonly handling: CommandDeps;
+  /** Aborts when this replica stops watching. */
+  readonly signal: AbortSignal;
+}
+
+export interface LoopDeps extends WatchingDeps {
+  /** Throws once another replica has taken over. */
+  readonly transact: Store["transact"];
+}
+
+/** `checkAll` makes the loop check the topic for every channel, with nothing in `changed`. */
+export type OpenTopic = (deps: WatchingDeps & { readonly checkAll: () => void }) => Topic;
+
+export interface Topic {
+  readonly name: WatchTopic;
+  /** A change of these in a watched namespace calls `check`: `pods`, `deployments.apps`. */
+  readonly resources: readonly string[];
+  /** A change of these calls `check` wherever it is: `nodes`, `applications.argoproj.io`. */
+  readonly resourcesAnywhere?: readonly string[];
+  /**
+   * Asked once for each change, however many channels watch. It must be cheap. The object was read with the bot's rights,
+   * so what a channel is shown of it needs the account's right to read it.
+   */
+  isRelevant?(change: Change, object: KubeObject, cluster: string): boolean;
+  /** Never runs twice at once for one channel and cluster. If it throws, nothing changes and it is called again later. */
+  check(context: TopicContext): Promise<TopicResult>;
+}
+
+export interface Change {
+  readonly resource: string;
+  /** "" for kinds that are in no namespace. */
+  readonly namespace: string;
+  readonly name: string;
+  readonly isRemoved: boolean;
+}
+
+export interface TopicContext {
+  readonly channelId: string;
+  readonly account: Person;
+  /** With the account's rights. Its caches are warm. */
+  readonly cluster: Cluster;
+  /** The channel's watches of this cluster and topic. None is paused. */
+  readonly watches: readonly ActiveWatch[];
+  /** Their namespaces. null: all. */
+  readonly namespaces: readonly string[] | null;
+  /** Since the last check. null: anything may have changed, as at the start or after a lost watch. */
+  readonly changed: readonly Change[] | null;
+  /** This topic's notices for the channel and cluster. One that is over stays for two days. */
+  readonly notices: readonly Notice[];
+  /** The open notices of the channel's other topics in this cluster. */
+  readonly otherNotices: readonly Notice[];
+  /** What the last result asked to keep; null at first. */
+  readonly state: Json;
+  readonly now: number;
+  /** Runs a read verb as the account, under the policy. */
+  read(command: string): Promise<Message | Refusal>;
+  /** Whether the policy lets the account use this read verb there. null: in the whole cluster. */
+  mayRead(verb: string, namespace: string | null): boolean;
+  /** Whether a watch names the object. For a watch by label it reads the object, unless `labels` are given. */
+  covers(object: Omit<NamedObject, "cluster"> & { readonly labels?: JsonObject }): Promise<boolean>;
+}
+
+export interface TopicResult {
+  /** A notice that is not among them stays as it is. Repeating an unchanged one costs no write. */
+  readonly observations: readonly Observation[];
+  /** Stored together with the observations. Absent: it stays. Each change of it is a write. */
+  readonly state?: Json;
+  /** Checks again then, even if nothing changes. */
+  readonly againAt?: number;
+}
+
+export interface Observation {
+  /** The same for the same cause, also after a restart. An `open` one that comes back soon reuses its message. */
+  readonly key: string;
+  /** An `over` one that has no notice is posted only if it has a message: it is an event. */
+  readonly state: "open" | "over";
+  readonly since: number;
+  /** For an `over` one: when it ended. Absent: now. */
+  readonly endedAt?: number;
+  /** One line of plain text, for digests, notifications and the green message. */
+  readonly title: string;
+  /** What it affects. It goes to an open incident about one of them. */
+  readonly about: readonly NamedObject[];
+  /**
+   * An `open` one needs it. Each change of it is an edit in Slack, so it gives times as moments, not as ages. An `over`
+   * one without it turns green, with its duration.
+   */
+  readonly message?: Message;
+  /** Comes back in the notice. Absent: it stays. */
+  readonly data?: Json;
+  /** Appended to the audit log once for each `key`, however many channels observe it, if a notice or the state changes. */
+  readonly audit?: { readonly key: string; readonly event: AuditEvent };
+}

@@ -1,0 +1,78 @@
+// Groups alerts by name and workload, and tells what a group is about and whether another message says it already.
+import { reportsNoTrouble } from "../../../../core/alerts/fired-alert.ts";
+import { isClusterObject } from "../../../../core/alerts/subject.ts";
+import { type FiredAlert, fingerprintOf } from "../../../../core/records/alert.ts";
+import type { NamedObject } from "../../../../core/records/diagnosed-cause.ts";
+import type { Notice } from "../../../../core/records/watch.ts";
+import type { TopicContext } from "../../topic.ts";
+import type { PolledAlert } from "./poller.ts";
+
+export interface Group {
+  readonly key: string;
+  /** The oldest of those that are neither silenced nor inhibited, if there is one. */
+  readonly first: PolledAlert;
+  readonly all: readonly PolledAlert[];
+  readonly active: readonly PolledAlert[];
+}
+
+/** Two Alertmanagers may list the same alert. Alerts of one name without a workload, such as ten nodes', are one group. */
+export function groupsOf(listed: readonly PolledAlert[]): readonly Group[] {
+  const alerts = [...new Map(listed.map((one) => [fingerprintOf(one), one])).values()]
+    .filter(({ alert }) => !reportsNoTrouble(alert))
+    .toSorted((a, b) => a.alert.since - b.alert.since || a.key.localeCompare(b.key));
+  const keyOf = ({ alert }: PolledAlert) => `${alert.namespace ?? ""}/${alert.workload ?? ""} ${alert.name}`;
+  return [...Map.groupBy(alerts, keyOf)].flatMap(([key, all]) => {
+    const active = all.filter(({ state }) => state === "active");
+    const [first] = [...active, ...all];
+    return first === undefined ? [] : [{ key, first, all, active }];
+  });
+}
+
+type Subject = Omit<NamedObject, "cluster">;
+
+function subjectsOf({ namespace, workload, object }: FiredAlert): readonly Subject[] {
+  const named = [
+    ...(workload === null ? [] : [{ kind: "Workload", name: workload }]),
+    ...(object && isClusterObject(object) ? [object] : []),
+  ];
+  const all = named.length === 0 && namespace !== null ? [{ kind: "Namespace", name: namespace }] : named;
+  return all.map((one) => ({ ...one, namespace: namespace ?? "" }));
+}
+
+export function aboutOf({ all }: Group, cluster: string): readonly NamedObject[] {
+  const subjects = all.flatMap(({ alert }) => subjectsOf(alert));
+  return [...new Map(subjects.map((one) => [`${one.kind}/${one.name}`, { cluster, ...one }])).values()];
+}
+
+/** Labels rarely tell the kind of a workload. */
+const workloadKinds = ["Deployment", "StatefulSet", "DaemonSet", "CronJob", "Rollout"];
+
+export async function isCovered({ watches, covers }: TopicContext, { first: { alert } }: Group): Promise<boolean> {
+  const scopes = watches
+    .map(({ scope }) => scope)
+    .filter(({ namespace }) => [null, alert.namespace].includes(namespace));
+  const names = [alert.workload, alert.object?.name];
+  if (scopes.some(({ workload, selector }) => !selector && (workload === undefined || names.includes(workload.name))))
+    return true;
+  if (!scopes.some(({ selector }) => selector !== undefined)) return false;
+  for (const subject of subjectsOf(alert))
+    for (const kind of subject.kind === "Workload" ? workloadKinds : [subject.kind])
+      if (await covers({ ...subject, kind })) return true;
+  return false;
+}
+
+/** Rules that report what the bot sees in the cluster itself, as kube-prometheus and the usual collections name them. */
+const ofClusterState =
+  /crash|restart|oom_?kill|out_?of_?memory|imagepull|rollout|(?:pod|container|node|kubelet)s?_?(?:not_?(?:ready|healthy)|waiting|pending|unreachable|down|failed|killed)|(?:replicas|generation)_?mismatch|job_?(?:failed|not_?completed)|backup.*fail|not_?scheduled/i;
+
+export const isOfClusterState = ({ first }: Group): boolean => ofClusterState.test(first.alert.name);
+
+/** Whether the channel has an open message about each object of the group. */
+export function isExplainedBy(others: readonly Notice[], { active }: Group): boolean {
+  const told = others.filter(({ topic }) => topic === "problems" || topic === "jobs").flatMap(({ about }) => about);
+  return active.every(({ alert }) =>
+    subjectsOf(alert).some(({ namespace, name }) =>
+      told.some((one) => one.namespace === namespace && one.name === name),
+    ),
+  );
+}

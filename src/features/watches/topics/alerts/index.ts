@@ -1,0 +1,172 @@
+// The topic `alerts`: an alert that is no incident, in one message for each name and workload.
+import { listAt } from "../../../../core/json/json.ts";
+import type { SignalServer } from "../../../../core/ports/systems.ts";
+import type { Notice } from "../../../../core/records/watch.ts";
+import type { Deps } from "../../../../dispatch/deps.ts";
+import { mayRead } from "../../../../dispatch/names/may-read.ts";
+import { onDelivery } from "../../../incidents/deliveries.ts";
+import { warmUpMs } from "../../../incidents/record/alert-sources.ts";
+import type { Observation, OpenTopic, TopicContext, TopicResult } from "../../topic.ts";
+import { aboutOf, type Group, groupsOf, isCovered, isExplainedBy, isOfClusterState } from "./groups.ts";
+import { plotOf } from "./plot.ts";
+import { AlertPoller, askEveryMs, type Listing, pollMs } from "./poller.ts";
+import { groupMessage, titleOf } from "./render.ts";
+
+/** The `data` of a notice. */
+type Memory = {
+  /** As it was at first: it may hold a value that changes with every evaluation. */
+  readonly summary: string;
+  /** The servers that have listed it, each with the start of its process then. */
+  readonly listedBy: Readonly<Record<string, number | null>>;
+};
+
+interface Answer {
+  readonly server: SignalServer;
+  /** null: it did not answer, or the policy does not let the account ask it. */
+  readonly listing: Listing | null;
+}
+
+/** Alertmanager calls the webhook of incidents after `group_wait`, which is 30 s by default. */
+const routedWithinMs = 45_000;
+/** The other topics have posted by then what the cluster itself shows. */
+const diagnosedWithinMs = 45_000;
+/** One poll, and the time that it may take. */
+const nextPollMs = pollMs + 2_000;
+const maxPlots = 10;
+
+export const alertsTopic: OpenTopic = ({ handling: { deps }, signal, checkAll }) => {
+  const poller = new AlertPoller(deps, signal, checkAll);
+  onDelivery(deps, (delivered) => poller.takeDelivery(delivered));
+  return {
+    name: "alerts",
+    resources: [],
+    async check(context) {
+      const servers = deps.systems
+        .signals()
+        .filter(
+          ({ signals, clusterScope }) => signals.source && clusterScope.clusters.includes(context.cluster.info.name),
+        );
+      const answers = await Promise.all(
+        servers.map(async (server) => ({
+          server,
+          listing: mayAsk(deps, context, server) ? await poller.listing(server.key) : null,
+        })),
+      );
+      return check(deps, context, answers);
+    },
+  };
+};
+
+/** Decided as the verb `alerts` is. */
+function mayAsk(deps: Deps, { account }: TopicContext, { system, clusters, name }: SignalServer): boolean {
+  const places = (clusters.length === 0 ? [null] : clusters).map(
+    (cluster) => ({ kind: "system", system, cluster }) as const,
+  );
+  return mayRead(deps, account, { verb: "alerts", places, args: { instance: name } });
+}
+
+async function check(deps: Deps, context: TopicContext, answers: readonly Answer[]): Promise<TopicResult> {
+  const { now, namespaces, cluster } = context;
+  const listed = answers.flatMap(({ listing }) => listing?.alerts.get(cluster.info.name) ?? []);
+  const groups = groupsOf(listed.filter(({ alert }) => namespaces?.includes(alert.namespace ?? "") ?? true));
+  const open = new Map(context.notices.filter(({ state }) => state === "open").map((one) => [one.key, one]));
+  const keys = new Set(groups.map(({ key }) => key));
+  // Such an alert fires for some minutes after its problem is over, and is no news then either.
+  const explained = new Set(listAt(context.state).filter((key) => keys.has(String(key)) || !isSettled(answers)));
+  const times = [now + askEveryMs];
+  const shown: Group[] = [];
+  for (const group of groups) {
+    if (open.has(group.key)) shown.push(group);
+    if (open.has(group.key) || explained.has(group.key) || !(await isNews(context, group))) continue;
+    const until = heldUntil(deps, context, group);
+    if (isOfClusterState(group) && isExplainedBy(context.otherNotices, group)) explained.add(group.key);
+    else if (until > now) times.push(until);
+    else if (!(await hasJoinedIncident(deps, group))) shown.push(group);
+  }
+  const plotted = new Set(shown.filter(({ key }) => !open.has(key)).slice(0, maxPlots));
+  const observations = await Promise.all(
+    shown.map(async (group) => {
+      const plots = plotted.has(group) ? await plotOf(deps, context, group) : undefined;
+      return observe(context, group, { answers, before: open.get(group.key), plots });
+    }),
+  );
+  for (const notice of [...open.values()].filter(({ key }) => !keys.has(key))) {
+    const { key, since, title, about } = notice;
+    const waits = listers(notice, answers).map((one) => untilTrusted(notice, one));
+    if (waits.length > 0 && waits.every((at) => at === null))
+      observations.push({ key, state: "over", since, title, about });
+    else times.push(...waits.flatMap((at) => (at === null ? [] : Math.max(at, now) + nextPollMs)));
+  }
+  return { observations, state: explained.size === 0 ? null : [...explained], againAt: Math.min(...times) };
+}
+
+const isSettled = (answers: readonly Answer[]): boolean =>
+  answers.every(({ listing }) => listing !== null && listing.askedAt - (listing.startedAt ?? 0) >= warmUpMs);
+
+async function isNews(context: TopicContext, group: Group): Promise<boolean> {
+  return group.active.length > 0 && isCovered(context, group);
+}
+
+/** Also if people have resolved that incident: they know of the alert. */
+async function hasJoinedIncident({ store }: Deps, { all }: Group): Promise<boolean> {
+  return (await store.incidents.alerts(all.map(({ key }) => key))).length > 0;
+}
+
+/** A new alert waits until an incident or another topic has had its chance. */
+function heldUntil(deps: Deps, { watches }: TopicContext, group: Group): number {
+  const { since } = group.first.alert;
+  const mayOpenIncident = deps.inForce().incidents.alerts !== undefined && !group.active.some((one) => one.isDelivered);
+  const others = watches.filter(({ topics }) => topics.includes("problems") || topics.includes("jobs"));
+  return Math.max(
+    mayOpenIncident ? since + routedWithinMs : 0,
+    ...(isOfClusterState(group) ? others.map((watch) => Math.max(since, watch.since) + diagnosedWithinMs) : []),
+  );
+}
+
+interface Observing {
+  readonly answers: readonly Answer[];
+  readonly before: Notice | undefined;
+  readonly plots: Awaited<ReturnType<typeof plotOf>> | undefined;
+}
+
+function observe(context: TopicContext, group: Group, { answers, before, plots }: Observing): Observation {
+  const { cluster, now, notices } = context;
+  const { name } = cluster.info;
+  const { key, first } = group;
+  const memory = before?.data as Memory | undefined;
+  const own = answers.filter(({ listing }) => listing?.alerts.get(name)?.some((one) => group.all.includes(one)));
+  // An alert that was only missing from the list comes back with its old start, which is before the end that was told.
+  const endedAt = notices.find((one) => one.key === key)?.endedAt ?? 0;
+  const since = before?.since ?? Math.max(endedAt, Math.min(now, first.alert.since));
+  const data: Memory = {
+    summary: memory?.summary ?? first.alert.summary,
+    listedBy: {
+      ...memory?.listedBy,
+      ...Object.fromEntries(own.map((one) => [one.server.key, one.listing?.startedAt ?? null])),
+    },
+  };
+  const message = groupMessage(group, {
+    cluster: name,
+    instance: own[0]?.server.name ?? "",
+    since,
+    summary: data.summary,
+    // Its name stays the same, so the outbox shares it once.
+    plots: plots ?? before?.message?.attachments ?? [],
+  });
+  return { key, state: "open", since, title: titleOf(group), about: aboutOf(group, name), message, data };
+}
+
+/** Only a server that has listed an alert can say that it ended. If those are no longer configured, the others must. */
+function listers({ data }: Notice, answers: readonly Answer[]): readonly Answer[] {
+  const own = answers.filter(({ server }) => Object.hasOwn((data as Memory).listedBy, server.key));
+  return own.length > 0 ? own : answers;
+}
+
+/** null: its list is complete. A restarted Alertmanager has no alerts until Prometheus sends them again. */
+function untilTrusted({ data }: Notice, { server, listing }: Answer): number | null {
+  if (listing === null || listing.startedAt === null) return Number.POSITIVE_INFINITY;
+  const { startedAt, askedAt } = listing;
+  return startedAt === (data as Memory).listedBy[server.key] || askedAt - startedAt >= warmUpMs
+    ? null
+    : startedAt + warmUpMs;
+}

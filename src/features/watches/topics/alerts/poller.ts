@@ -1,0 +1,128 @@
+// Polls each Alertmanager once for all watches, and reports when its list has changed.
+import type { ListedAlert } from "../../../../core/ports/signals.ts";
+import type { SentAlert } from "../../../../core/records/alert.ts";
+import { isRefusal } from "../../../../core/refusal.ts";
+import { minuteMs } from "../../../../core/time/duration.ts";
+import { alertSources } from "../../../../dispatch/decide/alert-firing.ts";
+import type { Deps } from "../../../../dispatch/deps.ts";
+import { Wakeup } from "../../wake.ts";
+
+export interface PolledAlert extends ListedAlert {
+  /** A webhook has brought it, so Alertmanager has routed it. */
+  readonly isDelivered: boolean;
+}
+
+export interface Listing {
+  readonly askedAt: number;
+  /** By cluster. An alert of an unknown cluster is in none. */
+  readonly alerts: ReadonlyMap<string | null, readonly PolledAlert[]>;
+  /** When the server's process started; null if it did not say. */
+  readonly startedAt: number | null;
+}
+
+/** With its answer, an alert is posted within 15 s. */
+export const pollMs = 14_000;
+/** A channel that still watches asks at least this often. */
+export const askEveryMs = 10 * minuteMs;
+/** An alert that is routed to both webhooks reaches them within this time, and a burst of deliveries is one poll. */
+const afterDeliveryMs = 2_000;
+const maxDelivered = 50_000;
+
+interface Polled {
+  /** null: it did not answer. */
+  listing: Promise<Listing | null>;
+  askedAt: number;
+  readonly wakeup: Wakeup;
+}
+
+export class AlertPoller {
+  readonly #deps: Deps;
+  readonly #signal: AbortSignal;
+  readonly #onChange: () => void;
+  readonly #servers = new Map<string, Polled>();
+  /** When each alert was first delivered, by its key. */
+  readonly #delivered = new Map<string, number>();
+  #isWaking = false;
+  #deliveredAt = 0;
+
+  constructor(deps: Deps, signal: AbortSignal, onChange: () => void) {
+    this.#deps = deps;
+    this.#signal = signal;
+    this.#onChange = onChange;
+  }
+
+  /** The last answer of the server with this key. The first call starts polling it. */
+  listing(key: string): Promise<Listing | null> {
+    const known = this.#servers.get(key);
+    const polled = known ?? { listing: this.#ask(key), askedAt: 0, wakeup: new Wakeup() };
+    polled.askedAt = this.#deps.clock.now();
+    this.#servers.set(key, polled);
+    if (known === undefined) void this.#poll(key, polled);
+    return polled.listing;
+  }
+
+  takeDelivery(alerts: readonly SentAlert[]): void {
+    if (this.#servers.size === 0 || this.#signal.aborted) return;
+    this.#deliveredAt = this.#deps.clock.now();
+    if (this.#delivered.size > maxDelivered) this.#delivered.clear();
+    for (const { key, isFiring } of alerts)
+      if (isFiring) this.#delivered.set(key, this.#delivered.get(key) ?? this.#deliveredAt);
+      else this.#delivered.delete(key);
+    if (!this.#isWaking) void this.#wakeSoon();
+  }
+
+  async #wakeSoon(): Promise<void> {
+    const { clock } = this.#deps;
+    this.#isWaking = true;
+    do {
+      await clock.wait(afterDeliveryMs, this.#signal);
+      for (const { wakeup } of this.#servers.values()) wakeup.wake();
+    } while (!this.#signal.aborted && clock.now() - this.#deliveredAt < afterDeliveryMs);
+    this.#isWaking = false;
+  }
+
+  async #poll(key: string, polled: Polled): Promise<void> {
+    const { clock } = this.#deps;
+    let before = summaryOf(await polled.listing);
+    while (true) {
+      await polled.wakeup.wait(clock, pollMs, this.#signal);
+      if (this.#signal.aborted || clock.now() - polled.askedAt > 2 * askEveryMs) break;
+      const listing = await this.#ask(key);
+      const summary = summaryOf(listing);
+      polled.listing = Promise.resolve(listing);
+      if (summary !== before) this.#onChange();
+      before = summary;
+    }
+    this.#servers.delete(key);
+  }
+
+  /** Never rejects. */
+  async #ask(key: string): Promise<Listing | null> {
+    const { clock, log } = this.#deps;
+    const askedAt = clock.now();
+    try {
+      const source = alertSources(this.#deps).find((one) => one.key === key);
+      const listed = await source?.list();
+      if (source === undefined || listed === undefined || isRefusal(listed)) return null;
+      // After the list: if a restart came in between, the list counts as that of the new process.
+      const startedAt = await source.startedAt();
+      const alerts = listed.map((one) => ({
+        ...one,
+        isDelivered: askedAt - (this.#delivered.get(one.key) ?? askedAt) >= afterDeliveryMs,
+      }));
+      const byCluster = Map.groupBy(alerts, ({ alert }) => alert.cluster);
+      return { askedAt, alerts: byCluster, startedAt: isRefusal(startedAt) ? null : startedAt };
+    } catch (error) {
+      log.warn("alerts were not listed for watches", { server: key, error: String(error) });
+      return null;
+    }
+  }
+}
+
+/** Leaves out the annotations, which may hold a value that changes with every evaluation. */
+function summaryOf(listing: Listing | null): string {
+  if (listing === null) return "";
+  const all = [...listing.alerts.values()].flat();
+  const lines = all.map((one) => `${one.key} ${one.alert.cluster} ${one.state} ${one.isDelivered}`);
+  return [listing.startedAt ?? "unknown", ...lines.sort()].join("\n");
+}

@@ -1,0 +1,105 @@
+// Renders the message about a group of alerts, with the buttons to find its cause and to silence it.
+import { diagnoseCommand } from "../../../../core/alerts/diagnose-command.ts";
+import { formatAlertObject } from "../../../../core/alerts/subject.ts";
+import { valuesPattern } from "../../../../core/config/cluster-scope.ts";
+import {
+  type Attachment,
+  type Button,
+  bold,
+  type Message,
+  message,
+  type Piece,
+  type Text,
+  time,
+} from "../../../../core/messages/message.ts";
+import { escapedText } from "../../../../core/verbs/command-text.ts";
+import { firstOf, linksOf } from "../../../incidents/model/alerts.ts";
+import type { Group } from "./groups.ts";
+import type { PolledAlert } from "./poller.ts";
+
+export interface Shown {
+  readonly cluster: string;
+  /** The name of the Alertmanager that lists it. */
+  readonly instance: string;
+  readonly since: number;
+  readonly summary: string;
+  readonly plots: readonly Attachment[];
+}
+
+/** A button's value has at most 2,000 characters. */
+const maxPatternLength = 600;
+
+export function titleOf({ first: { alert } }: Group): string {
+  const place = [alert.namespace, alert.workload].filter((one) => one !== null).join("/");
+  return `Alert ${alert.name}${place === "" ? "" : ` in ${place}`}`;
+}
+
+export function groupMessage(group: Group, shown: Shown): Message {
+  const { first, all, active } = group;
+  const { cluster, since, summary, plots } = shown;
+  const title = titleOf(group);
+  const isQuiet = active.length === 0;
+  const severities = [...new Set(all.map(({ alert }) => alert.severity))].filter((one) => one !== "");
+  const links = linksOf(first.alert).flatMap(({ title: text, url }): Text => [" · ", { kind: "link", url, text }]);
+  const facts: Text = ["Since ", time(since), ` on ${cluster}`, ...severities.map((one) => ` · ${one}`), ...links];
+  const head = isQuiet ? ` is ${first.state === "silenced" ? "silenced" : "inhibited by another alert"}` : "";
+  const parts: readonly Piece[] = [
+    { kind: "text", icon: isQuiet ? "info" : "warn", text: [bold(title), head] },
+    ...(summary === "" ? [] : [{ kind: "text", text: [summary] } as const]),
+    ...[...objectLines(group), facts].map((text): Piece => ({ kind: "small", text })),
+    { kind: "buttons", buttons: buttonsOf(group, shown) },
+  ];
+  return message(`${title}${head}${summary === "" ? "" : `: ${summary}`}`, parts, plots);
+}
+
+function objectLines({ all, active, first }: Group): readonly Text[] {
+  const objects = (active.length === 0 ? all : active).flatMap(({ alert: { object } }) =>
+    object && object.name !== first.alert.workload ? [formatAlertObject(object)] : [],
+  );
+  const quiet = active.length === 0 ? 0 : all.length - active.length;
+  return [
+    ...(objects.length === 0 ? [] : [[`For ${firstOf([...new Set(objects)].sort())}.`]]),
+    ...(quiet === 0 ? [] : [[`Silenced or inhibited: ${quiet} more.`]]),
+  ];
+}
+
+function buttonsOf({ first, all, active }: Group, { cluster, instance }: Shown): readonly Button[] {
+  const button = (label: string, command: string): Button => ({
+    action: "run-command",
+    label,
+    value: escapedText(command),
+  });
+  const matchers = matchersOf(active);
+  const why = diagnoseCommand(
+    first.alert,
+    all.map(({ alert }) => alert),
+  );
+  return [
+    { ...button("Why?", why), style: "primary" },
+    ...(matchers === ""
+      ? []
+      : [button("Silence", `silence ${matchers} --for 1h --cluster ${cluster} --instance ${instance}`)]),
+  ];
+}
+
+/** The values of each naming label that all of the alerts have. */
+export function labelValues(alerts: readonly PolledAlert[]): ReadonlyMap<string, readonly string[]> {
+  const each = alerts.map(({ namedBy }) => namedBy ?? {});
+  const shared = Object.keys(each[0] ?? {}).filter((label) => each.every((one) => Object.hasOwn(one, label)));
+  return new Map(shared.map((label) => [label, [...new Set(each.map((one) => one[label] ?? ""))].sort()]));
+}
+
+/** Matches these alerts, and none of another workload. "" where that can't be said. */
+function matchersOf(alerts: readonly PolledAlert[]): string {
+  const values = labelValues(alerts);
+  const workload = alerts[0]?.alert.workload ?? null;
+  if (alerts.some(({ namedBy }) => Object.keys(namedBy ?? {}).length !== values.size)) return "";
+  const matchers = [...values].flatMap(([label, some]) => {
+    if (some.length === 1) return [`${label}=${some[0]}`];
+    const pattern = valuesPattern(some);
+    if (pattern.length <= maxPatternLength) return [`${label}=~${pattern}`];
+    // Without a workload, the group has all alerts of this name in its namespace.
+    return workload === null ? [] : [`${label}=~${valuesPattern([workload])}-.*`];
+  });
+  return matchers.join(" ");
+}

@@ -1,0 +1,115 @@
+// The topic `jobs`: a CronJob, Job, Spark application, backup or validation that failed or did not start.
+import type { Deps } from "../../../../dispatch/deps.ts";
+import type { ActiveWatch, Observation, OpenTopic, TopicContext, TopicResult } from "../../topic.ts";
+import { type Family, namespacedFamilies, velero } from "./families.ts";
+import { memoryOf, type Observed, type Observing, observeGone, observeSeries, retryMs } from "./observe.ts";
+import { readFamily } from "./read.ts";
+
+/** Further failures of the same check are posted with what their status says. */
+const maxDiagnoses = 10;
+const veleroEveryMs = 10_000;
+/** How old the answer of a shared read may be. */
+const sharedForMs = 1_000;
+
+/** What is listed together. A null namespace is all of them. */
+interface Place {
+  readonly family: Family;
+  readonly namespace: string | null;
+}
+
+/** The places that must be read again at some time, by `idOf`. */
+type Timers = Map<string, Place & { readonly at: number }>;
+
+type ObservedIn = Observed & Pick<Place, "namespace">;
+
+const idOf = ({ family, namespace }: Place): string => `${family.name} ${namespace}`;
+
+export const jobsTopic: OpenTopic = ({ handling: { deps } }) => {
+  // By a channel's first watch, so that they go with it.
+  const timers = new WeakMap<ActiveWatch, Timers>();
+  return {
+    name: "jobs",
+    resources: namespacedFamilies.flatMap(({ resources }) => resources),
+    resourcesAnywhere: velero.resources,
+    async check(context) {
+      const [first] = context.watches;
+      if (first === undefined) return { observations: [] };
+      const known = context.changed === null ? undefined : timers.get(first);
+      const own: Timers = known ?? new Map();
+      timers.set(first, own);
+      return check(deps, context, known === undefined ? allPlaces(context) : placesDue(context, own), own);
+    },
+  };
+};
+
+const allPlaces = ({ namespaces }: TopicContext): readonly Place[] => [
+  ...namespacedFamilies.flatMap((family) => (namespaces ?? [null]).map((namespace) => ({ family, namespace }))),
+  { family: velero, namespace: null },
+];
+
+function placesDue({ changed, now }: TopicContext, timers: Timers): readonly Place[] {
+  const touched = (changed ?? []).flatMap(({ resource, namespace }) =>
+    namespacedFamilies.filter(({ resources }) => resources.includes(resource)).map((family) => ({ family, namespace })),
+  );
+  const due = [...timers.values()].filter(({ at }) => at <= now);
+  return [...new Map([...touched, ...due].map((place) => [idOf(place), place])).values()];
+}
+
+async function check(
+  deps: Deps,
+  context: TopicContext,
+  places: readonly Place[],
+  timers: Timers,
+): Promise<TopicResult> {
+  let diagnoses = 0;
+  const mayDiagnose = (): boolean => ++diagnoses <= maxDiagnoses;
+  const observations: Observation[] = [];
+  for (const place of places) {
+    const { family } = place;
+    timers.delete(idOf(place));
+    if (place.namespace !== null && !context.mayRead(family.verb, place.namespace)) continue;
+    const observing = { deps, context, family: family.name, mayDiagnose };
+    for (const { namespace, ...observed } of await observePlace(observing, place)) {
+      observations.push(...observed.observations);
+      const id = idOf({ family, namespace });
+      const at = Math.min(...observed.againAt, timers.get(id)?.at ?? Number.POSITIVE_INFINITY);
+      if (Number.isFinite(at)) timers.set(id, { family, namespace, at });
+    }
+  }
+  delayVelero(context, timers);
+  const times = [...timers.values()].map(({ at }) => at);
+  return { observations, ...(times.length === 0 ? {} : { againAt: Math.min(...times) }) };
+}
+
+/** A running Backup reports its progress every second, so its changes are gathered. */
+function delayVelero({ changed, now }: TopicContext, timers: Timers): void {
+  const at = (Math.floor(now / veleroEveryMs) + 1) * veleroEveryMs + sharedForMs;
+  for (const { resource, namespace } of changed ?? []) {
+    const id = idOf({ family: velero, namespace });
+    if (velero.resources.includes(resource) && at < (timers.get(id)?.at ?? Number.POSITIVE_INFINITY))
+      timers.set(id, { family: velero, namespace, at });
+  }
+}
+
+async function observePlace(observing: Observing, place: Place): Promise<readonly ObservedIn[]> {
+  const { context } = observing;
+  const { family } = place;
+  const { series, isWhole, needsRetry } = await readFamily(context.cluster, family, place.namespace);
+  const mayRead = (namespace: string | null) =>
+    namespace === place.namespace || context.mayRead(family.verb, namespace);
+  const keys = new Set(series.map(({ key }) => key));
+  const gone = context.notices.filter((one) => {
+    const memory = one.state === "open" && !keys.has(one.key) ? memoryOf(one) : null;
+    return memory?.family === family.name && isWhole(memory.namespace) && mayRead(memory.namespace);
+  });
+  const all: ObservedIn[] = [
+    {
+      namespace: place.namespace,
+      observations: gone.flatMap((one) => observeGone(one, context.now)),
+      againAt: needsRetry ? [context.now + retryMs] : [],
+    },
+  ];
+  for (const [namespace, some] of Map.groupBy(series, ({ source }) => source.ref.namespace))
+    if (mayRead(namespace)) for (const one of some) all.push({ namespace, ...(await observeSeries(observing, one)) });
+  return all;
+}

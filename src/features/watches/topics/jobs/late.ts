@@ -1,0 +1,55 @@
+// Decides whether a schedule has missed a start, or when that can be told. Pure.
+import { hourMs, minuteMs } from "../../../../core/time/duration.ts";
+import { nextStartIn, withZone } from "../../../../kubernetes/cron-in-zone.ts";
+import { hasEnded, type Run, type Timetable } from "./series.ts";
+
+export interface Due {
+  /** The time of the next start. */
+  readonly at: number;
+  /** From then on it counts as missed. */
+  readonly lateAt: number;
+  /** The unfinished run that keeps it from starting. */
+  readonly blockedBy: Run | null;
+}
+
+/** From UTC−12:00 to UTC+14:00. */
+const allOffsets = Array.from({ length: 105 }, (_, index) => (index - 48) * 15 * minuteMs);
+/** How long a run may block others while no earlier run shows what is usual. */
+const longRunMs = 10 * minuteMs;
+
+/** null: it never starts, or the bot can't read the schedule. */
+export function dueOf(timetable: Timetable, runs: readonly Run[]): Due | null {
+  const { lastStart, editedAt, planned = 0, forbidsOverlap, deadlineMs, graceMs } = timetable;
+  const { cron, zone } = withZone(timetable.schedule, timetable.zone);
+  const offsets = zone === "" ? offsetsOf(timetable, cron) : [];
+  const next = (after: number): number | null => {
+    const start = nextStartIn(cron, zone || "UTC", after);
+    // The clocks of such a zone may have gone back by an hour.
+    const others = offsets.map((offset) => (nextStartIn(cron, "UTC", after + offset) ?? 0) - offset + hourMs);
+    return start === null ? null : Math.max(start, ...others);
+  };
+  // A run by hand makes up for a start. One that had to wait for another run was skipped on purpose.
+  const from = Math.max(lastStart, editedAt, ...runs.map((run) => (forbidsOverlap && run.endedAt) || run.startedAt));
+  const at = planned > from ? planned : next(from);
+  if (at === null) return null;
+  const following = next(at) ?? at;
+  const blockedBy = forbidsOverlap ? (runs.find((run) => !hasEnded(run)) ?? null) : null;
+  const waitsUntil =
+    blockedBy === null
+      ? Math.min(at + deadlineMs, following)
+      : // One skipped start is what Forbid is for, and so are more if its runs always take that long.
+        Math.max(following, blockedBy.startedAt + (2 * longestSuccess(runs) || longRunMs));
+  return { at, lateAt: waitsUntil + graceMs, blockedBy };
+}
+
+/** Controllers nearly always run in UTC. Where the last start doesn't fit that, these are the offsets that it fits. */
+function offsetsOf({ lastStart, graceMs }: Timetable, cron: string): readonly number[] {
+  const fits = (offset: number) => (nextStartIn(cron, "UTC", lastStart + offset - graceMs) ?? 0) <= lastStart + offset;
+  return lastStart === 0 || cron.startsWith("@every") || fits(0) ? [] : allOffsets.filter(fits);
+}
+
+const longestSuccess = (runs: readonly Run[]): number =>
+  Math.max(
+    0,
+    ...runs.map(({ outcome, startedAt, endedAt }) => (outcome === "succeeded" ? (endedAt ?? 0) - startedAt : 0)),
+  );

@@ -1,0 +1,124 @@
+// Turns one series into an observation: it completes the runs, judges them, and finds the cause of a new failure.
+import { labelsOf } from "../../../../core/kube/kube.ts";
+import { notice } from "../../../../core/messages/notice.ts";
+import type { Notice } from "../../../../core/records/watch.ts";
+import { dayMs, minuteMs } from "../../../../core/time/duration.ts";
+import type { Deps } from "../../../../dispatch/deps.ts";
+import { datasetsPort } from "../../../quality/port.ts";
+import type { Observation, TopicContext } from "../../topic.ts";
+import { tryRead } from "../try-read.ts";
+import { type Cause, causeIn, diagnoseCommand } from "./cause.ts";
+import { includesNamespace } from "./of-backups.ts";
+import { seriesMessage, titleOf } from "./render.ts";
+import type { Series } from "./series.ts";
+import { deletedFailure, startsWithinMs, stuckRuns } from "./unseen-runs.ts";
+import { withResults } from "./validations.ts";
+import { judge, type Streak } from "./verdict.ts";
+
+/** The `data` of a notice. */
+export type Memory = {
+  readonly family: string;
+  readonly namespace: string;
+  readonly streak: Streak;
+  readonly cause: Cause | null;
+  readonly expires: boolean;
+  /** A validation's checks failed, so a Job that succeeds is not enough. */
+  readonly needsResult: boolean;
+};
+
+export const memoryOf = ({ data }: Notice): Memory => data as Memory;
+
+export interface Observing {
+  readonly deps: Deps;
+  readonly context: TopicContext;
+  readonly family: string;
+  /** Takes one of the diagnoses that a check may run. */
+  readonly mayDiagnose: () => boolean;
+}
+
+export interface Observed {
+  readonly observations: readonly Observation[];
+  /** When to look at it again. */
+  readonly againAt: readonly number[];
+}
+
+export const retryMs = minuteMs / 2;
+const nothing: Observed = { observations: [], againAt: [] };
+
+export async function observeSeries(observing: Observing, read: Series): Promise<Observed> {
+  const { deps, context, family } = observing;
+  const { now, cluster } = context;
+  const known = context.notices.find(({ key }) => key === read.key);
+  const open = known?.state === "open" ? known : undefined;
+  if (open === undefined && !(await isWatched(context, read))) return nothing;
+  const before = known === undefined ? null : memoryOf(known);
+  const { namespace, kind, name } = read.source.ref;
+  const hasResults = read.kind === "validation" && context.mayRead("quality", namespace);
+  const judged = hasResults ? await withResults(datasetsPort(deps, context.account), read) : "denied";
+  if (judged === "unread") return { observations: [], againAt: [now + retryMs] };
+  if (judged === "denied" && open !== undefined && before?.needsResult && read.kind === "validation") return nothing;
+  const listed = judged === "denied" ? read : judged;
+  const isCounted = (run: string) => before?.streak.countedUntil.endsWith(` ${run}`) === true;
+  const series = { ...listed, runs: [...listed.runs, ...(await deletedFailure(cluster, listed, { now, isCounted }))] };
+  const about = [{ cluster: cluster.info.name, kind: kind.kind, namespace: namespace ?? "", name }];
+  const stuck = await stuckRuns(cluster, series, now);
+  const overUntil = open === undefined ? (before?.streak.last.order ?? "") : "";
+  const verdict = judge(series, { streak: open === undefined ? null : memoryOf(open).streak, overUntil, stuck }, now);
+  const againAt = [...(verdict.againAt === null ? [] : [verdict.againAt]), ...waitsUntil(series, now)];
+  const { streak } = verdict;
+  if (streak === null) return { observations: open === undefined ? [] : [ended(open, open.title)], againAt };
+  const isSame = open !== undefined && before?.streak.last.order === streak.last.order;
+  const cause =
+    isSame && before.streak.last.kind === streak.last.kind ? before.cause : await causeOf(observing, series, streak);
+  const needsResult = judged !== "denied" && streak.failed > 0;
+  const data: Memory = { family, namespace: namespace ?? "", streak, cause, expires: series.expires, needsResult };
+  const said = { title: titleOf(series, streak), message: seriesMessage(series, streak, cause) };
+  return { observations: [{ key: series.key, state: "open", since: streak.since, about, data, ...said }], againAt };
+}
+
+const waitsUntil = ({ runs }: Series, now: number): readonly number[] =>
+  runs
+    .filter(({ outcome }) => outcome === "waiting")
+    .map(({ startedAt }) => (startedAt + startsWithinMs > now ? startedAt : now) + startsWithinMs);
+
+async function causeOf({ deps, context, mayDiagnose }: Observing, series: Series, { last }: Streak) {
+  const command = last.kind === "blocked" ? null : diagnoseCommand(series, last);
+  const diagnosis = command === null || !mayDiagnose() ? null : await tryRead(context, deps.log, command);
+  const cause = diagnosis === null ? null : causeIn(diagnosis);
+  // An earlier run that failed is not why this one did not start.
+  const isOfOtherRun =
+    last.kind === "missed" && diagnosis?.gist?.causes?.[0]?.about[0]?.name !== series.source.ref.name;
+  return isOfOtherRun ? null : cause;
+}
+
+async function isWatched({ watches, covers }: TopicContext, { source }: Series): Promise<boolean> {
+  const { kind, namespace, name } = source.ref;
+  const backsUp = watches.some(
+    ({ scope }) =>
+      kind.group === "velero.io" &&
+      scope.namespace !== null &&
+      scope.workload === undefined &&
+      scope.selector === undefined &&
+      includesNamespace(source, scope.namespace),
+  );
+  return backsUp || covers({ kind: kind.kind, namespace: namespace ?? "", name, labels: labelsOf(source.object) });
+}
+
+const ended = ({ key, since, about }: Notice, title: string): Observation => ({
+  key,
+  state: "over",
+  since,
+  about,
+  title,
+});
+
+/** A later run of the same name may still come within this time. */
+const waitsForRunMs = 7 * dayMs;
+
+/** For an open notice whose series no longer exists. */
+export function observeGone(open: Notice, now: number): readonly Observation[] {
+  const { expires, streak } = memoryOf(open);
+  if (!expires) return [ended(open, `${open.title}, and was deleted`)];
+  if (now - streak.last.at < waitsForRunMs) return [];
+  return [{ ...ended(open, open.title), message: notice("warn", [`${open.title}. No later run was seen.`]) }];
+}

@@ -1,0 +1,45 @@
+// Reads the series of one family with the account's rights, and tells where what it read is complete.
+import type { Cluster } from "../../../../core/ports/clusters.ts";
+import { isRefusal } from "../../../../core/refusal.ts";
+import { type Listed, listerOf } from "../../../../kubernetes/live/list.ts";
+import { type Family, velero } from "./families.ts";
+import type { Series } from "./series.ts";
+
+export interface Found {
+  /** Only of namespaces that were read whole: without its runs, a schedule would look late. */
+  readonly series: readonly Series[];
+  readonly isWhole: (namespace: string) => boolean;
+  /** Something failed that may work later. Missing rights do not count. */
+  readonly needsRetry: boolean;
+}
+
+const veleroNamespace = "velero";
+
+export async function readFamily(cluster: Cluster, family: Family, namespace: string | null): Promise<Found> {
+  const found = await readIn(cluster, family, namespace);
+  // An account's role for Velero is usually bound in that namespace alone.
+  const isUnread =
+    family === velero && namespace === null && found.series.length === 0 && !found.isWhole(veleroNamespace);
+  return isUnread && !found.needsRetry ? readIn(cluster, family, veleroNamespace) : found;
+}
+
+async function readIn(cluster: Cluster, family: Family, scope: string | null): Promise<Found> {
+  let needsRetry = false;
+  const list: Cluster["list"] = async (query) => {
+    // Every channel reads the same objects of Velero, at the same moment.
+    const page = await (family === velero ? cluster.shared : cluster).list(query);
+    needsRetry ||= isRefusal(page) && page.code !== "cluster-forbids" && page.code !== "not-linked";
+    return page;
+  };
+  const lister = await listerOf({ ...cluster, list }, scope);
+  if (isRefusal(lister)) return { series: [], isWhole: () => false, needsRetry: true };
+  const lists: Listed[] = [];
+  const all = await family.read(async (resource) => {
+    const listed = await lister(resource);
+    lists.push(listed);
+    return listed;
+  });
+  const isWhole = (namespace: string): boolean =>
+    (scope ?? namespace) === namespace && lists.every(({ whole }) => whole.includes(null) || whole.includes(namespace));
+  return { series: all.filter(({ source }) => isWhole(source.ref.namespace ?? "")), isWhole, needsRetry };
+}

@@ -1,0 +1,97 @@
+// Judges the runs of a series together with what its notice remembers, since failed runs get deleted. Pure.
+import { dayMs } from "../../../../core/time/duration.ts";
+import { dueOf } from "./late.ts";
+import type { Run, Series } from "./series.ts";
+
+/** The newest thing that went wrong. */
+export type Failure = {
+  readonly kind: "failed" | "waiting" | "missed" | "blocked" | "trouble";
+  /** Its place among the runs. Only a success with a later one ends it. */
+  readonly order: string;
+  readonly at: number;
+  /** The name of the run; "" if there is none. */
+  readonly run: string;
+  readonly says: string;
+};
+
+/** What has gone wrong since the last success. */
+export type Streak = {
+  readonly since: number;
+  readonly last: Failure;
+  /** How many runs failed, and the order of the newest. */
+  readonly failed: number;
+  readonly countedUntil: string;
+};
+
+export interface Verdict {
+  /** null: all is well. */
+  readonly streak: Streak | null;
+  /** When the verdict may change although no object does. */
+  readonly againAt: number | null;
+}
+
+/** Kubernetes counts in seconds, so the end and the name break ties. */
+const orderAt = (startedAt: number, endedAt: number | null = null, name = ""): string =>
+  `${[startedAt, endedAt ?? 0].map((ms) => String(ms).padStart(15, "0")).join(" ")} ${name}`;
+const orderOf = ({ startedAt, endedAt, name }: Run): string => orderAt(startedAt, endedAt, name);
+
+const newest = (orders: readonly string[]): string => orders.reduce((a, b) => (b > a ? b : a), "");
+
+export interface Known {
+  /** That of its open notice. */
+  readonly streak: Streak | null;
+  /** The order up to which failures are over, even if the run that succeeded is deleted before them. */
+  readonly overUntil: string;
+  /** The runs that have waited too long. */
+  readonly stuck: readonly Run[];
+}
+
+export function judge(series: Series, { streak: known, overUntil, stuck }: Known, now: number): Verdict {
+  const success = newest([lastSuccessOf(series), overUntil]);
+  const kept = known !== null && known.last.order > success ? known : null;
+  const countedUntil = kept?.countedUntil ?? "";
+  const isNews = ({ endedAt }: Run) => !series.isUnscheduled || kept !== null || now - (endedAt ?? now) < dayMs;
+  const failed = series.runs.filter((run) => run.outcome === "failed" && orderOf(run) > success && isNews(run));
+  const dues = series.timetables.flatMap((one) => dueOf(one, series.runs) ?? []);
+  const failures: readonly Failure[] = [
+    ...(kept === null ? [] : [kept.last]),
+    ...dues.flatMap(({ at, lateAt, blockedBy }): Failure | [] => {
+      if (lateAt > now) return [];
+      if (blockedBy === null) return { kind: "missed", order: orderAt(at), at, run: "", says: "" };
+      return { ...failureOf(blockedBy, "blocked"), at };
+    }),
+    ...stuck.map((run) => failureOf(run, "waiting")),
+    ...failed.map((run) => failureOf(run, "failed")),
+  ].filter(({ order }) => order > success);
+  const lateAts = dues.map(({ lateAt }) => lateAt).filter((lateAt) => lateAt > now);
+  const againAt = lateAts.length === 0 ? null : Math.min(...lateAts);
+  const top = newest(failures.map(({ order }) => order));
+  const last = failures.findLast(({ order }) => order === top) ?? troubleOf(series, known, now);
+  if (last === null) return { streak: null, againAt };
+  const fresh = failed.map(orderOf).filter((order) => order > countedUntil);
+  return {
+    againAt,
+    streak: {
+      since: known?.since ?? Math.min(last.at, ...failures.map(({ at }) => at)),
+      last,
+      failed: (kept?.failed ?? 0) + fresh.length,
+      countedUntil: newest([countedUntil, ...fresh]),
+    },
+  };
+}
+
+function lastSuccessOf({ runs, succeededAt }: Series): string {
+  const succeeded = runs.filter(({ outcome }) => outcome === "succeeded");
+  // The status has only the end. Where the run is still there, its start tells better whether it came after a failure.
+  const isListed = succeededAt === 0 || succeeded.some(({ endedAt }) => endedAt === succeededAt);
+  return newest([...succeeded.map(orderOf), isListed ? "" : orderAt(succeededAt, succeededAt)]);
+}
+
+function failureOf(run: Run, kind: Failure["kind"]): Failure {
+  return { kind, order: orderOf(run), at: run.endedAt ?? run.startedAt, run: run.name, says: run.says };
+}
+
+/** It has no order, so it ends with the trouble and needs no success. */
+function troubleOf({ trouble }: Series, known: Streak | null, now: number): Failure | null {
+  return trouble === null ? null : { kind: "trouble", order: "", at: known?.since ?? now, run: "", says: trouble };
+}

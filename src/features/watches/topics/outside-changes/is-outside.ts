@@ -1,0 +1,120 @@
+// Decides whether a write came from outside: not from the bot, and not from what owns the object.
+import { at, listAt, mapAt, textAt } from "../../../../core/json/json.ts";
+import { exactName, type Locator } from "../../../../core/kube/kube.ts";
+import type { RecentChange, WriteDetails } from "../../../../core/ports/recent-changes.ts";
+import { grantLabel } from "../../../../core/records/access.ts";
+import { isPending, releaseIn } from "../../../../core/records/helm.ts";
+import { objectChanges } from "../../../../core/records/plan.ts";
+import type { Request } from "../../../../core/records/request.ts";
+import { isRefusal } from "../../../../core/refusal.ts";
+import { minuteMs } from "../../../../core/time/duration.ts";
+import { applyManager } from "../../../../kubernetes/field-managers.ts";
+import { claimsOf, helmReleaseOf } from "../../../../kubernetes/gitops/claimed-owners.ts";
+import { listsObject } from "../../../../kubernetes/gitops/deployed.ts";
+import {
+  appKindOfManager,
+  isControllerManager,
+  isHelmManager,
+  isInteractiveManager,
+} from "../../../../kubernetes/manager-names.ts";
+import { syncOf } from "../releases/app-syncs.ts";
+import { type Look, locate, nameOf, readAs, requestsAt } from "../releases/look.ts";
+import { appOf, helmHistory } from "../releases/owners.ts";
+
+export type Write = RecentChange & { readonly write: WriteDetails };
+
+/** Kubernetes names nobody for a deletion, a removed field or a scaling to 0. Owners get this long to show it was them. */
+export const settleMs = 3_000;
+/** An owner that was at work this close to such a write is taken to have made it. */
+const nearMs = 30_000;
+
+/** `all` are the namespace's other writes. */
+export async function isOutside(look: Look, change: Write, object: Locator, all: readonly Write[]): Promise<boolean> {
+  const { by, write } = change;
+  const metadata = mapAt(write.outline, "metadata");
+  const isByHand = by !== null && isInteractiveManager(by);
+  const isDependent =
+    listAt(metadata, "ownerReferences").length > 0 || at(metadata, "labels", grantLabel) !== undefined;
+  if (!isByHand && isDependent && (by !== null || !isScaledToZero(change))) return false;
+  if (by !== null && by !== applyManager) return true;
+  if ((await requestsAt(look, object, change.at)).some((one) => hasMade(one, change, object))) return false;
+  if (by !== null) return true;
+  if (isScaledToZero(change)) return !(await scalesToZero(look, object));
+  return !(await isByOwner(look, change, object, all));
+}
+
+const isScaledToZero = ({ to, write }: Write): boolean => to === "0" && write.fieldCount === 1;
+
+/** The bot's `apply` has kubectl's manager name, so only the stored request tells the two apart. */
+function hasMade({ plan, execution }: Request, { what, by, kind, write }: Write, object: Locator): boolean {
+  if (releaseIn(plan.changes) !== undefined) return by === null;
+  const calls = objectChanges(plan.changes).filter((one) => exactName(one.object) === exactName(object));
+  if (what === "deleted") return calls.some(({ call }) => call.method === "DELETE");
+  const version = textAt(write.outline, "metadata", "resourceVersion");
+  const steps = execution?.steps ?? [];
+  if (steps.some((one) => one.resourceVersion === version || one.state === "intended" || one.state === "unknown"))
+    return true;
+  // An apply takes up to three writes, which metadata alone does not tell from changes.
+  const isVague = write.isFound || kind === "ConfigMap" || kind === "Secret";
+  return isVague && calls.some(({ call }) => call.query.fieldManager === applyManager);
+}
+
+/** KEDA, or an autoscaler that may go down to 0. */
+async function scalesToZero({ cluster }: Look, { kind, namespace, name }: Locator): Promise<boolean> {
+  const autoscalers = await cluster.kindOf("horizontalpodautoscalers.autoscaling");
+  const list = isRefusal(autoscalers) ? autoscalers : await cluster.list({ kind: autoscalers, namespace, limit: 500 });
+  return (isRefusal(list) ? [] : list.items).some(
+    ({ spec, metadata }) =>
+      textAt(spec, "scaleTargetRef", "kind") === kind.kind &&
+      textAt(spec, "scaleTargetRef", "name") === name &&
+      (at(spec, "minReplicas") === 0 ||
+        listAt(metadata, "ownerReferences").some((one) => textAt(one, "kind") === "ScaledObject")),
+  );
+}
+
+async function isByOwner(look: Look, change: Write, object: Locator, all: readonly Write[]): Promise<boolean> {
+  const { outline } = change.write;
+  const annotations = Object.keys(mapAt(outline, "metadata", "annotations"));
+  if (annotations.some((one) => one.endsWith("/hook"))) return true;
+  const [claim] = claimsOf(outline, object);
+  if (claim !== undefined) {
+    const named = await appOf(look, claim, object);
+    // Without the kind, the app is in another cluster.
+    const app = (await locate(look, named)) === null ? "hidden" : await readAs(look, "apps", named);
+    if (app === "gone" || (app !== "hidden" && at(app.object, "metadata", "deletionTimestamp"))) return true;
+    if (app === "hidden") return isAmongOthers(look, change, object, all);
+    const sync = syncOf(app.object);
+    // A self-heal that follows the change did not make it.
+    const isOwn = sync !== null && sync.startedAt <= change.at && (sync.isNews || app.object.kind !== "Application");
+    if (isOwn && (sync.state === "running" || change.at - sync.startedAt < nearMs)) return true;
+    return change.what === "deleted" && app.object.kind !== "HelmRelease" && !listsObject(app.object, object);
+  }
+  const release = helmReleaseOf(outline);
+  if (release === null) {
+    const managers = listAt(outline, "metadata", "managedFields").map((one) => textAt(one, "manager"));
+    // What only controllers have written, they also clean up. Workloads are worth a message all the same.
+    return object.kind.group === "" && managers.length > 0 && managers.every(isControllerManager);
+  }
+  const history = await helmHistory(look, release);
+  if (history === null) return isAmongOthers(look, change, object, all);
+  const [head] = history.heads;
+  if (head === undefined || head.status === "uninstalled" || isPending(head.status)) return true;
+  return head.createdAt <= change.at && change.at - head.createdAt < 2 * minuteMs && isHelmManager(head.manager);
+}
+
+/** Without the owner's record: a sync, an upgrade or an uninstall seldom touches only one object. */
+async function isAmongOthers(look: Look, change: Write, object: Locator, all: readonly Write[]): Promise<boolean> {
+  // The owner's write of the same object is a self-heal.
+  const isBeside = (one: RecentChange): boolean =>
+    Math.abs(one.at - change.at) < nearMs && one.namespace === change.namespace && nameOf(one) !== nameOf(change);
+  const ownerOf = ({ write: { outline } }: Write): string =>
+    helmReleaseOf(outline)?.name ??
+    (textAt(outline, "metadata", "annotations", "argocd.argoproj.io/tracking-id").split(":")[0] ||
+      (claimsOf(outline, object)[0]?.name ?? ""));
+  if (all.some((one) => one.by === null && isBeside(one) && ownerOf(one) === ownerOf(change))) return true;
+  const seen = await look.cluster.changes({ since: change.at - nearMs, namespace: change.namespace });
+  const managers = listAt(change.write.outline, "metadata", "managedFields").map((one) => textAt(one, "manager"));
+  const isOwner = (by: string): boolean =>
+    managers.includes(by) && (isHelmManager(by) || appKindOfManager(by) !== null);
+  return !isRefusal(seen) && seen.changes.some((one) => isBeside(one) && isOwner(one.by ?? ""));
+}

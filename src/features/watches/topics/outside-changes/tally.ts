@@ -1,0 +1,117 @@
+// Sums up the outside changes of one object within a while, and renders them for the channel and the audit log.
+import { textAt } from "../../../../core/json/json.ts";
+import { bold, code, type Message, message, type Piece, type Text, time } from "../../../../core/messages/message.ts";
+import type { ChangedObject } from "../../../../core/ports/recent-changes.ts";
+import type { AuditEvent } from "../../../../core/records/audit.ts";
+import { redactJson } from "../../../../core/secrets/secrets.ts";
+import { oneLine } from "../../../../core/text/one-line.ts";
+import { visible } from "../../../../core/text/visible.ts";
+import type { Write } from "./is-outside.ts";
+
+/** What a notice stores. */
+export type Tally = { readonly [K in keyof ChangedObject]: string } & {
+  readonly what: string;
+  readonly times: number;
+  readonly firstAt: number;
+  readonly lastAt: number;
+  readonly fields: readonly string[];
+  readonly hasMoreFields: boolean;
+  readonly isExact: boolean;
+  /** "" stands for a write that names none. */
+  readonly managers: readonly string[];
+  /** The one value that is shown. */
+  readonly replicas: { readonly from: string; readonly to: string } | null;
+  /** Of the last write, to tell the next one from it after a restart. */
+  readonly version: number;
+  readonly writtenAt: number;
+  /** Names the last write that brought something new. Mere repeats get no audit record. */
+  readonly auditKey: string;
+};
+
+const maxFields = 6;
+const maxManagers = 5;
+
+const versionOf = ({ write }: Write): number => Number(textAt(write.outline, "metadata", "resourceVersion")) || 0;
+
+export function isCounted(tally: Tally, change: Write): boolean {
+  if (change.write.isFound) return change.write.writtenAt <= tally.writtenAt;
+  if (versionOf(change) === 0) return tally.what === "deleted" || change.at <= tally.lastAt;
+  return versionOf(change) <= tally.version;
+}
+
+/** `fields` are those of the write that the channel may see. */
+export function added(before: Tally | null, change: Write, shownFields: readonly string[]): Tally {
+  const { kind, namespace, name, what, at, by, from, to, write } = change;
+  const cleaned = (text: string): string => redactJson(visible(oneLine(text, 120)));
+  const all = [...new Set([...(before?.fields ?? []), ...shownFields.map(cleaned)])];
+  const fields = all.slice(0, maxFields);
+  const managers = [...new Set([...(before?.managers ?? []), cleaned(by ?? "")])].slice(0, maxManagers);
+  const isRepeat =
+    before?.what === what && before.fields.length === fields.length && before.managers.length === managers.length;
+  const scaled = from === undefined || to === undefined ? null : { from: before?.replicas?.from ?? from, to };
+  return {
+    kind,
+    namespace,
+    name,
+    what,
+    fields,
+    managers,
+    times: (before?.times ?? 0) + 1,
+    firstAt: before?.firstAt ?? at,
+    lastAt: at,
+    hasMoreFields: before?.hasMoreFields === true || all.length > maxFields || write.fieldCount > write.fields.length,
+    isExact: before?.isExact !== false && (write.isExact || shownFields.length === 0),
+    replicas: scaled ?? before?.replicas ?? null,
+    version: versionOf(change) || (before?.version ?? 0),
+    writtenAt: write.writtenAt,
+    auditKey: isRepeat ? before.auditKey : `${what} ${versionOf(change) || write.writtenAt} ${by ?? ""}`,
+  };
+}
+
+export function tallyTitle({ kind, namespace, name, what, managers }: Tally, cluster: string): string {
+  const who = what === "deleted" ? "" : managers.filter((one) => one !== "").join(", ");
+  return `Outside change: ${who || "somebody"} ${what} ${kind} ${name} in ${namespace} on ${cluster}`;
+}
+
+export function tallyMessage(tally: Tally, cluster: string): Message {
+  const { kind, namespace, name, what, times, firstAt, lastAt, managers } = tally;
+  const named = managers.filter((one) => one !== "");
+  const by: Text = named.flatMap((one, index) => [index === 0 ? " · by " : ", ", code(one)]);
+  const when: Text =
+    times === 1 ? [time(lastAt)] : [`${times} times since `, time(firstAt), ", last at ", time(lastAt)];
+  const unnamed = managers.includes("") ? [` · Kubernetes names nobody for ${unnamedWrite(tally)}.`] : [];
+  const isWorkload = kind !== "ConfigMap" && kind !== "Secret" && what !== "deleted";
+  const target = `${cluster}:${namespace}${isWorkload ? `/${kind.toLowerCase()}/${name}` : ""}`;
+  return message(tallyTitle(tally, cluster), [
+    { kind: "text", icon: "warn", text: [bold(`${kind} ${name} was ${what} outside the bot`)] },
+    ...fieldLines(tally),
+    { kind: "small", text: [`In ${namespace} on ${cluster}`, ...by, " · ", ...when, ...unnamed] },
+    { kind: "buttons", buttons: [{ action: "run-command", label: "Show changes", value: `changes ${target}` }] },
+  ]);
+}
+
+const unnamedWrite = ({ what, replicas }: Tally): string =>
+  what === "deleted" ? "a deletion" : replicas === null ? "the removal of a field" : "a scaling to 0";
+
+function fieldLines({ fields, hasMoreFields, isExact, replicas }: Tally): readonly Piece[] {
+  const lines = fields.flatMap((one, index): Text => {
+    const numbers = one === "spec.replicas" && replicas !== null ? [` ${replicas.from} → ${replicas.to}`] : [];
+    return [...(index === 0 ? [] : ["\n"]), code(one), ...numbers];
+  });
+  const text = [...(isExact ? [] : ["One or more of:\n"]), ...lines, ...(hasMoreFields ? ["\nand more"] : [])];
+  return fields.length === 0 ? [] : [{ kind: "text", text }];
+}
+
+export function auditEventOf(tally: Tally, cluster: string): AuditEvent {
+  const { kind, namespace, name, what, fields, managers, isExact } = tally;
+  const paths = fields.length === 0 ? "" : ` (${isExact ? "" : "one or more of "}${fields.join(", ")})`;
+  const details = {
+    object: `${cluster}:${namespace}/${kind.toLowerCase()}/${name}`,
+    what,
+    fields,
+    managers: managers.filter((one) => one !== ""),
+    says: `${tallyTitle(tally, cluster)}${paths}.`,
+  };
+  const nothing = { actor: null, request: null, version: null, digest: null, channel: null };
+  return { code: "change.outside", outcome: "ok", ...nothing, details };
+}

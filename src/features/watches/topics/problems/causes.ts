@@ -1,0 +1,60 @@
+// Merges what the diagnoses of all namespaces found into one cause for each root.
+import type { BlamedRelease, DiagnosedProblem } from "../../../../core/messages/message.ts";
+import type { Diagnosed } from "./diagnoses.ts";
+import type { Watched } from "./look.ts";
+import { workloadKey } from "./workload-key.ts";
+
+export interface Cause {
+  readonly root: string;
+  /** The likeliest first. */
+  readonly problems: readonly [DiagnosedProblem, ...DiagnosedProblem[]];
+  /** The watched workloads that fail from it now. */
+  readonly failing: readonly string[];
+  /** It is proven or has lasted, and was found after the newest symptom of a workload that fails now. */
+  readonly isConfirmed: boolean;
+  readonly since: number | null;
+  /** null also where several workloads share a cause that is none of them, such as a Secret. */
+  readonly release: BlamedRelease | null;
+  /** What to diagnose to see more. */
+  readonly target: string;
+}
+
+/** A cause that harms no watched workload is left out, such as an ingress without a class. */
+export function causesOf(watched: ReadonlyMap<string, Watched>): readonly Cause[] {
+  const diagnoses = new Map<string, Diagnosed>();
+  for (const { target, diagnosed } of watched.values()) if (diagnosed !== null) diagnoses.set(target, diagnosed);
+  const found = [...diagnoses].flatMap(([target, { at, problems }]) =>
+    (problems ?? []).flatMap((problem) => {
+      const own = problem.workloads.map(workloadKey).filter((key) => watched.has(key));
+      const failing = own.filter((key) => (watched.get(key)?.trouble?.failingSince ?? null) !== null);
+      const isConfirmed = failing.some((key) => {
+        const { changedAt, since } = watched.get(key)?.trouble ?? { changedAt: null, since: at };
+        const hasLasted = problem.waitMs === 0 || at - (problem.since ?? since) >= problem.waitMs;
+        return at >= (changedAt ?? at) && hasLasted;
+      });
+      return own.length === 0 ? [] : [{ problem, failing, isConfirmed, target }];
+    }),
+  );
+  return [...Map.groupBy(found, ({ problem }) => problem.root)].flatMap(([root, all]): readonly Cause[] => {
+    // The pods of an earlier release may still fail beside those of the newest.
+    const [first, ...others] = all.toSorted(
+      ({ problem: a }, { problem: b }) => a.waitMs - b.waitMs || (b.release?.at ?? 0) - (a.release?.at ?? 0),
+    );
+    if (first === undefined) return [];
+    const moments = all.flatMap(({ problem }) => problem.since ?? []);
+    const failing = [...new Set(all.flatMap((one) => one.failing))];
+    const { release } = first.problem;
+    const isOwn = release !== undefined && (release.workload === root || release.workload === failing.join());
+    return [
+      {
+        root,
+        problems: [first.problem, ...others.map(({ problem }) => problem)],
+        failing,
+        release: isOwn ? release : null,
+        isConfirmed: all.some(({ isConfirmed }) => isConfirmed),
+        since: moments.length === 0 ? null : Math.min(...moments),
+        target: first.target,
+      },
+    ];
+  });
+}

@@ -1,0 +1,126 @@
+// The topic `problems`: one notice for each cause that takes watched workloads down.
+import { mapConcurrently } from "../../../../core/async/map-concurrently.ts";
+import type { KubeObject } from "../../../../core/kube/kube.ts";
+import { isRefusal } from "../../../../core/refusal.ts";
+import { rolloutResource } from "../../../../kubernetes/argo-rollout.ts";
+import { workloadState } from "../../../../kubernetes/health.ts";
+import { podState } from "../../../../kubernetes/pod-state.ts";
+import { workloadOf } from "../../../../kubernetes/pod-workload.ts";
+import type { Change, OpenTopic, TopicContext } from "../../topic.ts";
+import { look, type View, type Watched } from "./look.ts";
+import { observe, storedIn } from "./observe.ts";
+import { Places } from "./places.ts";
+import { isOfJob } from "./symptoms.ts";
+import { workloadAt } from "./workload-key.ts";
+
+const workloadKinds: Readonly<Record<string, string>> = {
+  "deployments.apps": "Deployment",
+  "statefulsets.apps": "StatefulSet",
+  "daemonsets.apps": "DaemonSet",
+};
+
+/** What one channel last saw of a cluster. */
+interface Memory {
+  readonly startedAt: number;
+  /** By namespace; only those with something to tell or to wait for. */
+  readonly views: Map<string, View>;
+  /** By workload. */
+  readonly covered: Map<string, boolean>;
+}
+
+export const problems: OpenTopic = ({ handling: { deps } }) => {
+  const { clock } = deps;
+  const places = new Places();
+  const memories = new Map<string, Memory>();
+  return {
+    name: "problems",
+    resources: ["pods", ...Object.keys(workloadKinds), rolloutResource],
+    isRelevant(change, object, cluster) {
+      const known = places.all(cluster, change.namespace);
+      if (change.resource === rolloutResource) for (const place of known) place.haveRolloutsChanged = true;
+      return known.some(({ health }) => health.hasUnwell) || mayBeUnwell(change, object);
+    },
+    async check(context) {
+      const { account, changed, namespaces, notices } = context;
+      const cluster = context.cluster.info.name;
+      const id = `${context.channelId} ${account.human} ${cluster}`;
+      const known = memories.get(id);
+      const memory = known && changed !== null ? known : newMemory(known?.startedAt ?? context.now);
+      memories.set(id, memory);
+      places.prune(context.now);
+      const open = notices.filter(({ state }) => state === "open").map(storedIn);
+      const inNotices = open.flatMap(({ workloads }) => workloads);
+      const releases = open.flatMap(({ release }) => release ?? []);
+      const awaited = new Set(inNotices.filter((key) => namespaces?.includes(workloadAt(key).namespace) ?? true));
+      const rights = JSON.stringify([deps.policy().digest, account.runsAs]);
+      const covers = cachedCovers(context, memory);
+      await mapConcurrently(await namespacesToCheck(context, memory, awaited), 4, async (namespace) => {
+        // An account reads less for some creators than for others.
+        const place = places.at(cluster, namespace, `${account.human} ${account.runsAs?.readsFor ?? ""}`);
+        place.useWith(rights, context.now);
+        place.haveRolloutsChanged ||= changed === null;
+        const { startedAt } = memory;
+        const view = await look({ context, clock, namespace, place, awaited, releases, covers, startedAt });
+        if (view.workloads.size > 0 || Number.isFinite(view.againAt)) memory.views.set(namespace, view);
+        else memory.views.delete(namespace);
+      });
+      const views = [...memory.views].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, view]) => view);
+      const watched = new Map(views.flatMap(({ workloads }) => [...workloads]));
+      for (const key of inNotices) if (!awaited.has(key)) watched.set(key, unwatched);
+      if (views.length === 0) memories.delete(id);
+      const isOneOfSeveral = deps.clusters.all().length > 1;
+      const { observations, againAt } = observe({ cluster, isOneOfSeveral, watched, notices, now: clock.now() });
+      const nextAt = Math.min(againAt, ...views.map((view) => view.againAt));
+      return { observations, ...(Number.isFinite(nextAt) && { againAt: nextAt }) };
+    },
+  };
+};
+
+/** A workload whose namespace is no longer watched keeps no notice open. */
+const unwatched: Watched = { trouble: null, wellSince: 0, isFixed: false, alias: null, target: "", diagnosed: null };
+
+const newMemory = (startedAt: number): Memory => ({ startedAt, views: new Map(), covered: new Map() });
+
+/** In a namespace where all is well, a change that leaves its object healthy needs no look. */
+function mayBeUnwell({ resource, isRemoved }: Change, object: KubeObject): boolean {
+  if (resource === rolloutResource) return true;
+  if (isRemoved) return false;
+  const kind = workloadKinds[resource];
+  if (kind === undefined) return podState(object).trouble !== null && !isOfJob(workloadOf(object));
+  return !["healthy", "scaled-to-zero"].includes(workloadState({ ...object, kind }).health);
+}
+
+function cachedCovers({ covers, changed }: TopicContext, { covered }: Memory): (key: string) => Promise<boolean> {
+  // Its labels may have changed.
+  const touched = new Set(changed?.map(({ namespace, name }) => `${namespace}/${name}`));
+  for (const key of covered.keys()) if (touched.has(key.replace(/\/.*\//, "/"))) covered.delete(key);
+  return async (key) => {
+    const isCovered = covered.get(key) ?? (await covers(workloadAt(key)));
+    covered.set(key, isCovered);
+    return isCovered;
+  };
+}
+
+/** A notice is over only by a look of this moment, so the namespaces of workloads that have recovered are among them. */
+async function namespacesToCheck(context: TopicContext, { views }: Memory, awaited: ReadonlySet<string>) {
+  const { changed, namespaces, now } = context;
+  const isDue = ({ againAt, workloads }: View): boolean =>
+    againAt <= now || [...workloads].some(([key, { wellSince }]) => wellSince !== null && awaited.has(key));
+  return [
+    ...new Set([
+      ...(changed?.map(({ namespace }) => namespace) ?? namespaces ?? (await allNamespaces(context))),
+      ...[...views].filter(([, view]) => isDue(view)).map(([namespace]) => namespace),
+      ...[...awaited].map((key) => workloadAt(key).namespace).filter((namespace) => !views.has(namespace)),
+    ]),
+  ];
+}
+
+async function allNamespaces({ cluster }: TopicContext): Promise<readonly string[]> {
+  const seen = await cluster.lookOver({ kind: "cluster" });
+  if (seen === null || isRefusal(seen)) throw new Error(seen?.message ?? `${cluster.info.name} has not answered yet.`);
+  return [
+    ...seen.workloads.map(({ object }) => object.namespace ?? ""),
+    ...seen.troubled.map(({ namespace }) => namespace),
+    ...(seen.rolloutNamespaces ?? []),
+  ];
+}

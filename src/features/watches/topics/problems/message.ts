@@ -1,0 +1,90 @@
+// Writes the message about one cause: what fails since when, why, what it takes down, and what to do.
+import type { Button, DiagnosedProblem, Message, Part } from "../../../../core/messages/message.ts";
+import { bold, message, time } from "../../../../core/messages/message.ts";
+import { oneLine } from "../../../../core/text/one-line.ts";
+import type { Cause } from "./causes.ts";
+import { targetOf, workloadAt, workloadKey } from "./workload-key.ts";
+
+export interface Where {
+  readonly cluster: string;
+  /** With several clusters, a message names its own. */
+  readonly isOneOfSeveral: boolean;
+}
+
+const maxNames = 6;
+const maxSentences = 3;
+const maxFixes = 4;
+
+export function describe(
+  { cluster, isOneOfSeveral }: Where,
+  cause: Cause,
+  workloads: readonly string[],
+  since: number,
+): { readonly title: string; readonly message: Message } {
+  const [first] = cause.problems;
+  // A sentence about pods does not say whose they are.
+  const isElsewhere = !workloads.includes(cause.root) && first.workloads.some((one) => workloadKey(one) === cause.root);
+  const whose = isElsewhere ? `In ${shortName(cause.root)}: ` : "";
+  const main = workloads.includes(cause.root) ? cause.root : workloads.length === 1 ? workloads[0] : undefined;
+  const what = main === undefined ? `${workloads.length} workloads` : shortName(main);
+  const place = `${what}${isOneOfSeveral ? ` on ${cluster}` : ""}`;
+  const headline = `${place} ${main === undefined ? "are" : "is"} failing`;
+  const incident = `incident "${headline}" --on ${serviceOf(cluster, main, workloads)}`;
+  const others = workloads.filter((key) => key !== main).map(shortName);
+  const entrances = cause.problems.flatMap((one) => one.entrances).map((one) => `${one.kind} ${one.name}`);
+  const affected = [...new Set([...others, ...entrances])];
+  // The further evidence of one finding counts only its own pods.
+  const evidence = first.evidence.slice(0, cause.problems.length === 1 ? undefined : 1);
+  const parts: Part[] = [
+    { kind: "text", icon: "stop", text: [bold(headline), " since ", time(since)] },
+    ...sentencesOf(cause.problems).map((says): Part => ({ kind: "text", text: [whose + says] })),
+    ...evidence.map((says): Part => ({ kind: "small", text: [says] })),
+    ...(affected.length === 0 ? [] : [{ kind: "small" as const, text: [`Affects ${some(affected)}.`] }]),
+    ...first.steps.filter(({ kind }) => kind !== "buttons"),
+    {
+      kind: "buttons",
+      buttons: [...fixesOf(cause.problems, main === undefined), button("Declare an incident", incident)],
+      more: [button("How I know", `diagnose ${cause.target} --why`)],
+    },
+  ];
+  const title = oneLine(`${place}: ${whose}${first.says}`, 300);
+  return { title, message: message(`${headline}: ${whose}${first.says}`, parts) };
+}
+
+const button = (label: string, value: string): Button => ({ action: "run-command", label, value });
+
+function shortName(key: string): string {
+  const { namespace, name } = workloadAt(key);
+  return `${namespace}/${name}`;
+}
+
+const some = (names: readonly string[]): string =>
+  `${names.slice(0, maxNames).join(", ")}${names.length > maxNames ? ` and ${names.length - maxNames} more` : ""}`;
+
+/** Findings of one fault differ in the count of pods with which they begin. */
+function sentencesOf(problems: readonly DiagnosedProblem[]): readonly string[] {
+  const alike = Map.groupBy(problems, ({ says }) => says.replace(/^[^:]*\bpods? [^:]*: /, ""));
+  return [...alike].slice(0, maxSentences).map(([fault, [one, second]]) => {
+    const says = second === undefined ? (one?.says ?? fault) : fault;
+    return `${says.charAt(0).toUpperCase()}${says.slice(1)}`;
+  });
+}
+
+/** Among several workloads, a button that is for one of them says so. */
+function fixesOf(problems: readonly DiagnosedProblem[], areSeveral: boolean): readonly Button[] {
+  const all = problems.flatMap(({ steps, workloads }) =>
+    steps
+      .flatMap((part) => (part.kind === "buttons" ? part.buttons : []))
+      .map((one) => {
+        const own = areSeveral ? workloads.find(({ name }) => one.value.includes(`/${name}`)) : undefined;
+        return own === undefined ? one : { ...one, label: oneLine(`${one.label}: ${own.name}`, 60) };
+      }),
+  );
+  return all.filter((one, index) => all.findIndex(({ label }) => label === one.label) === index).slice(0, maxFixes);
+}
+
+function serviceOf(cluster: string, main: string | undefined, workloads: readonly string[]): string {
+  if (main !== undefined) return targetOf(cluster, workloadAt(main));
+  const [namespace, other] = new Set(workloads.map((key) => workloadAt(key).namespace));
+  return other === undefined ? `${cluster}:${namespace}/` : `${cluster}:`;
+}

@@ -1,0 +1,157 @@
+// Matches the causes with the channel's notices: which are new, which refine a notice, and which notices are over.
+import { at, listAt, textAt } from "../../../../core/json/json.ts";
+import type { BlamedRelease } from "../../../../core/messages/message.ts";
+import { notice as oneLineMessage } from "../../../../core/messages/notice.ts";
+import type { Notice } from "../../../../core/records/watch.ts";
+import { minuteMs } from "../../../../core/time/duration.ts";
+import type { Observation } from "../../topic.ts";
+import { type Cause, causesOf } from "./causes.ts";
+import { isLaterRelease } from "./failed-release.ts";
+import { settledMs, type Watched } from "./look.ts";
+import { describe, type Where } from "./message.ts";
+import { workloadAt, workloadKey } from "./workload-key.ts";
+
+/** A notice keeps its key when its cause is refined, so the root is stored beside it. */
+type Stored = {
+  readonly root: string;
+  /** All that it has taken down. It is over when they are well. */
+  readonly workloads: readonly string[];
+  /** When its root was first missing from a diagnosis that still found its workloads failing. */
+  readonly outlivedAt: number | null;
+  readonly release: BlamedRelease | null;
+};
+
+type Known = Stored & { readonly notice: Notice };
+
+export function storedIn({ data }: Notice): Stored {
+  const outlivedAt = at(data, "outlivedAt");
+  return {
+    root: textAt(data, "root"),
+    workloads: listAt(data, "workloads").map(String),
+    outlivedAt: typeof outlivedAt === "number" ? outlivedAt : null,
+    release: (at(data, "release") ?? null) as BlamedRelease | null,
+  };
+}
+
+/** Workloads fail for a while after their cause is gone: the kubelet waits up to five minutes before it tries again. */
+const recoveryMs = { one: minuteMs, several: 6 * minuteMs };
+/** What began this shortly before a cause went is no part of that recovery. */
+const freshMs = 30_000;
+/** A deeper cause began before its effects. Clocks differ, and events come late. */
+const sameOnsetMs = 2 * minuteMs;
+/** `diagnose` distrusts a container for ten minutes after its last crash. People don't wait that long. */
+const surelyOverMs = 2 * minuteMs;
+
+export interface Observing extends Where {
+  readonly watched: ReadonlyMap<string, Watched>;
+  readonly notices: readonly Notice[];
+  readonly now: number;
+}
+
+export function observe(observing: Observing): { readonly observations: Observation[]; readonly againAt: number } {
+  const { watched, notices, now } = observing;
+  const causes = causesOf(watched);
+  const named = new Set(causes.map(({ root }) => root));
+  const open = notices.filter(({ state }) => state === "open").map((notice) => ({ ...storedIn(notice), notice }));
+  const observed = new Map<string, Observation>();
+  /** The workloads that fail from a cause with a notice. */
+  const explained = new Set<string>();
+  const waits: number[] = [];
+  const post = (cause: Cause, known: Known | undefined): void => {
+    const observation = opened(observing, cause, known);
+    observed.set(observation.key, observation);
+    for (const key of cause.failing) explained.add(key);
+  };
+  const isFree = ({ root, notice }: Known): boolean => !named.has(root) && !observed.has(notice.key);
+  const outlived = new Set<Known>();
+  for (const cause of causes.filter(({ failing }) => failing.length > 0)) {
+    const passed = open.filter((one) => (one.root === cause.root || isFree(one)) && isLaterRelease(cause.release, one));
+    if (passed.length > 0 && !cause.isConfirmed) continue;
+    for (const { notice } of passed) observed.set(notice.key, superseded(notice));
+    const own = open.find((one) => one.root === cause.root && !passed.includes(one));
+    if (own !== undefined) post(cause, own);
+    if (own !== undefined || !cause.isConfirmed) continue;
+    const earlier = open.filter((one) => isFree(one) && one.workloads.some((key) => cause.failing.includes(key)));
+    const behind = earlier.find(({ workloads }) => workloads.includes(cause.root));
+    if (behind === undefined) {
+      const refined = earlier.find(({ notice }) => (cause.since ?? 0) <= notice.since + sameOnsetMs);
+      post(cause, refined);
+      continue;
+    }
+    const [outlivedAt, isAlone] = [behind.outlivedAt ?? now, behind.workloads.length === 1];
+    const recoveredAt = outlivedAt + (isAlone ? recoveryMs.one : recoveryMs.several);
+    if ((cause.since ?? 0) > outlivedAt - freshMs) post(cause, undefined);
+    else if (now >= recoveredAt) post(cause, isAlone ? behind : undefined);
+    else {
+      outlived.add(behind);
+      waits.push(recoveredAt);
+    }
+  }
+  for (const known of open.filter(({ notice }) => !observed.has(notice.key))) {
+    const { notice, ...stored } = known;
+    const { key, since, title, about, message } = notice;
+    const end = endOf(observing, known, named.has(known.root) ? null : explained);
+    if (end !== null && end.overAt <= now)
+      observed.set(key, { key, since, title, about, state: "over", endedAt: Math.max(since, end.endedAt) });
+    else if (end !== null) waits.push(end.overAt);
+    else if (outlived.has(known) && known.outlivedAt === null && message !== null)
+      observed.set(key, { key, since, title, about, message, state: "open", data: { ...stored, outlivedAt: now } });
+  }
+  return { observations: [...observed.values()], againAt: Math.min(...waits) };
+}
+
+function superseded({ key, since, title, about }: Notice): Observation {
+  const message = oneLineMessage("info", [`Replaced by a release that fails too: ${title}`]);
+  return { key, since, title, about, message, state: "over" };
+}
+
+function opened(observing: Observing, cause: Cause, known: Known | undefined): Observation {
+  const { watched, cluster } = observing;
+  const { key, since } = known?.notice ?? beginOf(observing, cause);
+  const workloads = [...new Set([...(known?.workloads ?? []), ...cause.failing])].sort();
+  const aliases = workloads.flatMap((one) => watched.get(one)?.alias ?? []);
+  // An incident about the root, such as a node or a database, is the place for its effects too.
+  const root = [workloadKey(cause.problems[0].object)].filter((one) => one === cause.root);
+  const about = [...new Set([...root, ...workloads, ...aliases])].map((one) => ({ cluster, ...workloadAt(one) }));
+  const data: Stored = {
+    root: cause.root,
+    workloads,
+    outlivedAt: null,
+    release: cause.release ?? known?.release ?? null,
+  };
+  return { key, state: "open", since, about, data, ...describe(observing, cause, workloads, since) };
+}
+
+/** A cause that comes back takes its earlier key, so that it counts as a flap, unless a later release has brought it. */
+function beginOf({ notices, watched, now }: Observing, cause: Cause): Pick<Notice, "key" | "since"> {
+  const { root, failing, since, release } = cause;
+  const before = notices.filter((one) => storedIn(one).root === root).toSorted((a, b) => b.since - a.since)[0];
+  if (
+    release !== null &&
+    before !== undefined &&
+    isLaterRelease(cause.release, { ...storedIn(before), notice: before })
+  )
+    return { key: `${root} release ${release.revision}`, since: Math.min(now, Math.max(release.at, since ?? 0)) };
+  const seenSince = Math.min(now, ...failing.map((key) => watched.get(key)?.trouble?.since ?? now));
+  // The events that date a cause also tell of its earlier times.
+  const began = since !== null && since >= (before?.endedAt ?? 0) ? Math.min(since, now) : seenSince;
+  const isTaken = notices.some(({ key, state }) => key === root && state === "open");
+  return { key: before?.key ?? (isTaken ? `${root} ${began}` : root), since: began };
+}
+
+/**
+ * null unless all its workloads are seen to be well, or to fail from another cause that has a notice.
+ * `explained` is null while a diagnosis still names its root.
+ */
+function endOf({ watched, now }: Observing, { root, workloads }: Known, explained: ReadonlySet<string> | null) {
+  const left = workloads.filter((key) => key === root || explained?.has(key) !== true).map((key) => watched.get(key));
+  const moments = left.flatMap((one) => one?.wellSince ?? []);
+  if (moments.length < left.length) return null;
+  const isDiagnosed = (one: Watched | undefined, afterMs: number): boolean =>
+    one?.diagnosed?.problems != null && one.diagnosed.at >= (one.wellSince ?? now) + afterMs;
+  const isConfirmed = left.every((one) => isDiagnosed(one, settledMs)) && explained !== null;
+  // The pods of a release that is gone can't fail again, whatever a diagnosis still says of them.
+  const isFixed = left.length > 0 && left.every((one) => one?.isFixed === true && isDiagnosed(one, 0));
+  const endedAt = left.length < workloads.length ? now : Math.max(...moments);
+  return { endedAt, overAt: isConfirmed || isFixed ? now : Math.max(...moments) + surelyOverMs };
+}

@@ -1,0 +1,15 @@
+// Names a workload as `shop/Deployment/checkout`, which is also how a diagnosis names the root of a cause.
+import type { NamedObject } from "../../../../core/records/diagnosed-cause.ts";
+
+type Workload = Omit<NamedObject, "cluster">;
+
+export const workloadKey = ({ namespace, kind, name }: Workload): string => `${namespace}/${kind}/${name}`;
+
+export function workloadAt(key: string): Workload {
+  const [namespace = "", kind = "", name = ""] = key.split("/");
+  return { namespace, kind, name };
+}
+
+export function targetOf(cluster: string, { namespace, kind, name }: Workload): string {
+  return `${cluster}:${namespace === "" ? "" : `${namespace}/`}${kind.toLowerCase()}/${name}`;
+}

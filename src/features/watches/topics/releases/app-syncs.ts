@@ -1,0 +1,62 @@
+// Reads the latest sync of an Argo CD or Flux app from its status.
+import { at, type JsonObject, listAt, mapAt, textAt } from "../../../../core/json/json.ts";
+import { isArgo, safeLine, shortRevision } from "../../../../kubernetes/gitops/app.ts";
+import { revisionOf } from "../../../../kubernetes/gitops/argo-history.ts";
+import type { Sync } from "./release.ts";
+
+/** null if it has never synced. */
+export const syncOf = (app: JsonObject): Sync | null => (isArgo(app) ? argoSync(app) : fluxSync(app));
+
+const short = (revision: string): string => safeLine(shortRevision(revision).replace(/sha(1|256):/, ""));
+
+function argoSync(app: JsonObject): Sync | null {
+  const operation = mapAt(app, "status", "operationState");
+  const [phase, started] = [textAt(operation, "phase"), textAt(operation, "startedAt")];
+  if (phase === "" || at(operation, "operation", "sync", "dryRun") === true) return null;
+  const to = revisionOf(operation.syncResult) || revisionOf(mapAt(operation, "operation", "sync"));
+  const history = listAt(app, "status", "history");
+  const previous = history.at(textAt(history.at(-1), "deployStartedAt") === started ? -2 : -1);
+  const from = revisionOf(previous);
+  const state = phase === "Succeeded" ? "done" : phase === "Failed" || phase === "Error" ? "failed" : "running";
+  const isPartial = listAt(operation, "operation", "sync", "resources").length > 0;
+  return {
+    // The revision may be a branch's name until the sync has resolved it.
+    id: `${started} ${at(previous, "id") ?? ""}`,
+    from: short(from),
+    to: short(to),
+    state,
+    says: state === "failed" ? safeLine(textAt(operation, "message")) : "",
+    startedAt: Date.parse(started) || 0,
+    by: textAt(operation, "operation", "initiatedBy", "username"),
+    isNews: state === "failed" || (!isPartial && to !== from),
+  };
+}
+
+/** Flux reconciles every app for every commit of its repository, and tries a failed one again at each interval. */
+function fluxSync({ kind, status }: JsonObject): Sync | null {
+  const to = textAt(status, "lastAttemptedRevision");
+  const ready = listAt(status, "conditions").find((one) => textAt(one, "type") === "Ready");
+  if (to === "" || ready === undefined) return null;
+  const isWaiting = textAt(ready, "status") === "Unknown" || textAt(ready, "reason") === "DependencyNotReady";
+  const state = isWaiting ? "running" : textAt(ready, "status") === "True" ? "done" : "failed";
+  const config = textAt(status, "lastAttemptedConfigDigest");
+  const history = listAt(status, "history").map((one) => ({
+    revision: textAt(one, "chartVersion") || textAt(one, "metadata", "revision"),
+    config: textAt(one, "configDigest"),
+    at: Date.parse(textAt(one, "lastDeployed") || textAt(one, "firstReconciled")),
+  }));
+  const isThis = (one: (typeof history)[number]): boolean => one.revision === to && one.config === config;
+  const applied = textAt(status, "lastAppliedRevision");
+  const attempt = history.findLast(isThis);
+  const isNewFailure = state === "failed" && to !== applied;
+  return {
+    id: `${to} ${config}`,
+    from: short(applied !== "" && applied !== to ? applied : (history.find((one) => !isThis(one))?.revision ?? "")),
+    to: short(to),
+    state,
+    says: state === "failed" ? safeLine(textAt(ready, "message")) : "",
+    startedAt: attempt?.at || Date.parse(textAt(ready, "lastTransitionTime")) || 0,
+    by: "",
+    isNews: kind === "HelmRelease" ? attempt !== undefined : isNewFailure,
+  };
+}

@@ -1,0 +1,32 @@
+// Brings an open release up to date from its workloads, their pods, and the sync of its owner.
+import { isRefusal } from "../../../../core/refusal.ts";
+import { isSameSync, type Ledger } from "./ledger.ts";
+import { type Look, readAs } from "./look.ts";
+import { nextPart } from "./progress.ts";
+import { isOpen, type Part, type Release, stateOf } from "./release.ts";
+
+/** What can't be read stays as it was. */
+export async function follow(look: Look, ledger: Ledger, release: Release): Promise<Release> {
+  const parts: Part[] = [];
+  for (const part of release.parts) parts.push(isOpen(part) ? await followPart(look, part) : part);
+  const read = await ledger.syncOf(release.subject);
+  const before = release.sync;
+  const isSame = typeof read !== "string" && (before === null || isSameSync(release, read));
+  // Flux tries a failed sync again and again.
+  const isRetry = isSame && before?.state === "failed" && read.state === "running";
+  const sync = isSame && !isRetry ? { ...read, from: before?.from || read.from } : before;
+  const next = { ...release, parts, sync };
+  if (isSame || read === "hidden" || before === null || before.state === "done")
+    return { ...next, state: stateOf(next, look.now) };
+  // The sync will never end. Its workloads may still be failing.
+  const ended = stateOf({ ...next, sync: null }, Number.POSITIVE_INFINITY);
+  return { ...next, state: isOpen({ state: ended }) ? ended : read === "gone" ? "deleted" : "replaced" };
+}
+
+async function followPart(look: Look, part: Part): Promise<Part> {
+  const live = await readAs(look, "status", part);
+  if (live === "hidden") return part;
+  if (live === "gone" || live.ref.uid !== part.uid) return { ...part, state: "deleted" };
+  const overview = await look.cluster.lookOver({ kind: "namespace", namespace: part.namespace });
+  return nextPart(part, live.object, overview === null || isRefusal(overview) ? [] : overview.troubled, look.now);
+}

@@ -1,0 +1,131 @@
+// The topic `releases`: one message for each release, from its start until it is healthy or replaced.
+import { appResources } from "../../../../core/kube/gitops-app.ts";
+import type { RecentChange } from "../../../../core/ports/recent-changes.ts";
+import { minuteMs } from "../../../../core/time/duration.ts";
+import { rolloutResource } from "../../../../kubernetes/argo-rollout.ts";
+import type { Change, Observation, OpenTopic, TopicResult } from "../../topic.ts";
+import { AppIndex } from "./app-index.ts";
+import { withoutPrivate } from "./author.ts";
+import { follow } from "./follow.ts";
+import { Ledger } from "./ledger.ts";
+import { type Look, loggedChanges, nameOf } from "./look.ts";
+import { findNewRevisions } from "./new-revisions.ts";
+import { completeAt, isOpen, type Release, type Subject } from "./release.ts";
+import { releaseMessage, releaseTitle } from "./render.ts";
+
+/** Mere progress is shown at most this often. */
+const editEveryMs = 20_000;
+
+export const openReleases: OpenTopic = ({ handling: { deps } }) => {
+  const apps = new AppIndex();
+  /** By channel and account. Other watches may cover other objects, so it is begun again with them. */
+  const settled = new Map<string, WeakSet<RecentChange>>();
+  return {
+    name: "releases",
+    resources: ["deployments.apps", "statefulsets.apps", rolloutResource, "secrets"],
+    resourcesAnywhere: appResources,
+    isRelevant(change, object, cluster) {
+      if (change.resource === "secrets") return change.name.startsWith("sh.helm.release.");
+      return !appResources.includes(change.resource) || apps.isRelevant(change, object, cluster);
+    },
+    check(context) {
+      const task = `${context.channelId} ${context.account.human} ${context.cluster.info.name}`;
+      const own = (context.changed === null ? undefined : settled.get(task)) ?? new WeakSet();
+      settled.set(task, own);
+      return check({ ...context, deps }, apps, own);
+    },
+  };
+};
+
+async function check(look: Look, apps: AppIndex, settled: WeakSet<RecentChange>): Promise<TopicResult> {
+  const stored = new Map(look.notices.map(({ key, data }) => [key, { ...(data as Release), key }]));
+  const ledger = new Ledger(look, [...stored.values()]);
+  // Every channel is checked for a change of any app, so that must cost little.
+  const isOfApps = look.changed?.every(({ resource }) => appResources.includes(resource)) === true;
+  const changes = isOfApps ? [] : await loggedChanges(look);
+  const parts = ledger.all().flatMap((one) => one.parts);
+  const known = { parts: parts.toSorted((a, b) => b.since - a.since), settled };
+  const revisions = await findNewRevisions(look, changes, known);
+  for (const one of revisions.toSorted((a, b) => a.part.since - b.part.since)) await ledger.addRevision(one);
+  await addHelmRecords(look, ledger, changes, settled);
+  for (const { subject, syncId, startedAt, namespaces } of await apps.changed(look))
+    for (const namespace of namespaces) {
+      const began = wholeSince(look, namespace);
+      // The app's time has whole seconds, but a change that was just seen is not from before the watch.
+      const isAfter = startedAt >= (look.changed === null ? began : began - 999);
+      if (isAfter && !ledger.hasSync(subject, syncId)) await ledger.addSync(subject, namespace, began);
+    }
+
+  const observations: Observation[] = [];
+  const againAt: number[] = [];
+  for (const release of ledger.all()) {
+    const before = stored.get(release.key);
+    if (before !== undefined && (!isOpen(before) || (release === before && isAtRest(look, before)))) continue;
+    const next = isOpen(release) ? await follow(look, ledger, release) : release;
+    const isChanged = before === undefined || JSON.stringify(next) !== JSON.stringify(before);
+    const editAt = before === undefined || gistOf(next) !== gistOf(before) ? 0 : before.shownAt + editEveryMs;
+    if (isChanged && editAt <= look.now) observations.push(await observationOf(look, next));
+    else if (isChanged) againAt.push(editAt);
+    if (next.state === "rolling") againAt.push(nextLookAt(next, look.now));
+  }
+  return { observations, ...(againAt.length === 0 ? {} : { againAt: Math.min(...againAt) }) };
+}
+
+/** When the first watch of the whole namespace began. One of a workload or label hears only of syncs that roll those. */
+function wholeSince({ watches }: Look, namespace: string): number {
+  const whole = watches.filter(({ scope }) => !scope.workload && !scope.selector);
+  return Math.min(...whole.filter(({ scope }) => (scope.namespace ?? namespace) === namespace).map((one) => one.since));
+}
+
+async function addHelmRecords(
+  look: Look,
+  ledger: Ledger,
+  changes: readonly RecentChange[],
+  settled: WeakSet<RecentChange>,
+): Promise<void> {
+  const records = changes.filter(({ kind, what }) => kind === "HelmRelease" && what !== "uninstalled");
+  for (const [newest] of Map.groupBy(records, nameOf).values()) {
+    if (newest === undefined || settled.has(newest)) continue;
+    const subject: Subject = { kind: "Helm", namespace: newest.namespace, name: newest.name };
+    const began = wholeSince(look, subject.namespace);
+    const sync = newest.at < began ? "hidden" : await ledger.syncOf(subject);
+    // `helm test` writes the record of an old revision again.
+    if (typeof sync === "string" || !sync.isNews || sync.startedAt < began - 999 || ledger.hasSync(subject, sync.id))
+      settled.add(newest);
+    else await ledger.addSync(subject, subject.namespace, began);
+  }
+}
+
+/** A paused or failed release with no edit due is read again only when one of its objects changes. */
+function isAtRest({ changed, now }: Look, { state, shownAt, subject, parts }: Release): boolean {
+  if (changed === null || changed.length === 0 || state === "rolling" || now < shownAt + 2 * editEveryMs) return false;
+  const isOwn = ({ resource, namespace, name }: Change): boolean =>
+    [subject, ...parts].some((one) => one.namespace === namespace && (one.name === name || resource === "secrets"));
+  return !changed.some(isOwn);
+}
+
+/** What is worth an edit at once. */
+const gistOf = ({ state, sync, parts }: Release): string =>
+  JSON.stringify([state, sync?.id, sync?.to, parts.map((one) => [one.uid, one.revision, one.state === "failed"])]);
+
+/** Pods do not call a check, so a young release looks for crashes by itself. */
+function nextLookAt(release: Release, now: number): number {
+  const pollAt = now + (now - release.grewAt < 2 * minuteMs ? 5_000 : 30_000);
+  return completeAt(release) > now ? Math.min(completeAt(release), pollAt) : pollAt;
+}
+
+async function observationOf(look: Look, release: Release): Promise<Observation> {
+  const cluster = look.cluster.info.name;
+  const data = { ...release, author: await withoutPrivate(look, release.author), shownAt: look.now };
+  const { key, since, subject, namespace, parts } = data;
+  const about = parts.length > 0 ? parts : [{ ...subject, namespace }];
+  return {
+    key,
+    state: isOpen(data) ? "open" : "over",
+    since,
+    title: `${releaseTitle(data)} in ${namespace} on ${cluster}`,
+    about: about.map(({ kind, namespace, name }) => ({ cluster, kind, namespace, name })),
+    message: releaseMessage(data, cluster),
+    data,
+  };
+}

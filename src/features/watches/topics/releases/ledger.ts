@@ -1,0 +1,96 @@
+// Sorts new revisions and syncs into a channel's releases: each joins an open one, or begins one that replaces it.
+import { minuteMs } from "../../../../core/time/duration.ts";
+import { authorOf } from "./author.ts";
+import { type Look, nameOf } from "./look.ts";
+import type { NewRevision } from "./new-revisions.ts";
+import { readSync, subjectOf } from "./owners.ts";
+import { isOpen, type Release, releasedKinds, type Subject, type Sync } from "./release.ts";
+
+/** Without the owner's record, the workloads that it writes within this time count as one release. */
+const joinWithinMs = 2 * minuteMs;
+
+export class Ledger {
+  readonly #look: Look;
+  /** By key, the oldest first. */
+  readonly #releases: Map<string, Release>;
+  readonly #syncs = new Map<string, Sync | "gone" | "hidden">();
+
+  constructor(look: Look, stored: readonly Release[]) {
+    this.#look = look;
+    this.#releases = new Map(stored.toSorted((a, b) => a.grewAt - b.grewAt).map((one) => [one.key, one]));
+  }
+
+  all(): readonly Release[] {
+    return [...this.#releases.values()];
+  }
+
+  hasSync(subject: Subject, id: string): boolean {
+    return this.#of(subject).some(({ sync }) => sync?.id === id);
+  }
+
+  /** Read once in a check. */
+  async syncOf(subject: Subject): Promise<Sync | "gone" | "hidden"> {
+    const known = this.#of(subject).at(-1)?.sync ?? null;
+    const sync = this.#syncs.get(nameOf(subject)) ?? (await readSync(this.#look, subject, known));
+    this.#syncs.set(nameOf(subject), sync);
+    return sync;
+  }
+
+  async addRevision(revision: NewRevision): Promise<void> {
+    const { part } = revision;
+    const subject = await subjectOf(this.#look, revision);
+    const read = await this.syncOf(subject);
+    const sync = typeof read === "string" ? null : read;
+    const open = this.#of(subject).findLast(isOpen);
+    if (open === undefined || !joins(open, revision, sync))
+      return this.#begin({ subject, sync, revision, since: part.since }, part.namespace);
+    const parts = [...open.parts.filter(({ uid }) => uid !== part.uid), part];
+    this.#releases.set(open.key, { ...open, parts, grewAt: this.#look.now });
+  }
+
+  /** For a sync that may roll no workload, or has not yet. `began` is when the watch did. */
+  async addSync(subject: Subject, namespace: string, began: number): Promise<void> {
+    const sync = await this.syncOf(subject);
+    if (typeof sync === "string" || !sync.isNews || this.hasSync(subject, sync.id)) return;
+    const open = this.#of(subject).findLast(isOpen);
+    if (open !== undefined && (open.sync === null || isSameSync(open, sync))) return;
+    await this.#begin({ subject, sync, revision: null, since: Math.max(sync.startedAt, began) }, namespace);
+  }
+
+  #of(subject: Subject): readonly Release[] {
+    return this.all().filter((one) => nameOf(one.subject) === nameOf(subject));
+  }
+
+  async #begin(made: Parameters<typeof authorOf>[1], namespace: string): Promise<void> {
+    const { subject, revision, since } = made;
+    const { now } = this.#look;
+    const earlier = this.#of(subject);
+    const own = revision === null ? [] : [revision.part];
+    // What the previous release left unfinished decides about this one too.
+    const left = earlier
+      .filter(isOpen)
+      .flatMap(({ parts }) => parts.filter((one) => isOpen(one) && one.uid !== revision?.part.uid));
+    for (const one of earlier.filter(isOpen)) this.#releases.set(one.key, { ...one, state: "replaced" });
+    const from = made.sync?.from || (earlier.at(-1)?.sync?.to ?? "");
+    const sync = made.sync === null ? null : { ...made.sync, from };
+    // Equal in every channel, so that they share one message in an incident.
+    const key = `${nameOf(subject)} ${sync?.id ?? ""} ${revision?.part.revision ?? ""} ${since}`;
+    const author = await authorOf(this.#look, made);
+    const release = { key, subject, namespace, since, author, sync, parts: [...left, ...own] };
+    this.#releases.set(key, { ...release, grewAt: now, state: "rolling", shownAt: 0 });
+  }
+}
+
+/** A Kustomization may name its new revision only when it has applied it. */
+export const isSameSync = ({ subject, sync: before }: Release, sync: Sync): boolean =>
+  before?.id === sync.id || (subject.kind === "Kustomization" && before?.state === "running");
+
+function joins(open: Release, { part }: NewRevision, sync: Sync | null): boolean {
+  if (releasedKinds.includes(open.subject.kind)) return false;
+  const own = open.parts.find(({ uid }) => uid === part.uid);
+  // One that was taken over from the previous release is older than this one.
+  const isAgain = own !== undefined && own.since >= open.since;
+  if (sync === null || open.sync === null) return !isAgain && Math.abs(part.since - open.since) < joinWithinMs;
+  // Flux takes a failed upgrade back as part of the same attempt.
+  return isSameSync(open, sync) && (!isAgain || open.subject.kind === "HelmRelease");
+}

@@ -1,0 +1,155 @@
+// Finds the workloads that got a new revision since their watch began. The change log says which ones to read.
+import { at, type JsonObject, mapAt, textAt } from "../../../../core/json/json.ts";
+import type { RecentChange, RecentChangeKind } from "../../../../core/ports/recent-changes.ts";
+import { imagesOf, numbersOf, type Revision, startsTheSame } from "../../../../kubernetes/history.ts";
+import type { Live } from "../../../../kubernetes/live/live.ts";
+import { listRevisions } from "../../../../kubernetes/live/revisions.ts";
+import { hasOwnPods, listReferringRollouts, refersTo } from "../../../../kubernetes/live/workload-ref.ts";
+import { secondsAt, writesOf } from "../../../../kubernetes/writers.ts";
+import { type Look, mayUse, nameOf, readAs, unlessForbidden, watchedSince } from "./look.ts";
+import { progressing, revisionOf } from "./progress.ts";
+import { type Part, releasedKinds } from "./release.ts";
+
+export interface NewRevision {
+  readonly part: Part;
+  /** The object with the pod template: the workload, or the Deployment that a Rollout refers to. */
+  readonly holder: Live;
+  /** Who wrote the template; "" if unknown. */
+  readonly manager: string;
+}
+
+const ofTemplate: readonly RecentChangeKind[] = ["image", "template", "restarted", "created"];
+/** A change that was found after a restart is just `changed`. A paused Deployment rolls when it is resumed. */
+const mayRoll: readonly RecentChangeKind[] = [...ofTemplate, "changed", "resumed"];
+
+export interface Known {
+  /** The newest first. */
+  readonly parts: readonly Part[];
+  /** The changes that need no other look. */
+  readonly settled: WeakSet<RecentChange>;
+}
+
+export async function findNewRevisions(
+  look: Look,
+  changes: readonly RecentChange[],
+  known: Known,
+): Promise<readonly NewRevision[]> {
+  const open = changes.filter(
+    (one) =>
+      releasedKinds.includes(one.kind) &&
+      mayRoll.includes(one.what) &&
+      !known.settled.has(one) &&
+      look.watches.some(({ since, scope }) => one.at >= since && (scope.namespace ?? one.namespace) === one.namespace),
+  );
+  const found = new Map<string, NewRevision>();
+  for (const own of Map.groupBy(open, nameOf).values()) {
+    const revision = await newRevisionOf(look, own, known);
+    // One that is new is settled only by a later check, which finds it in the stored notices.
+    if (revision === null) for (const one of own) known.settled.add(one);
+    else if (revision !== "later") found.set(revision.part.uid, revision);
+  }
+  return [...found.values()];
+}
+
+/** `changes` are those of one object, the newest first. `later`: its controller has yet to see them. */
+async function newRevisionOf(
+  look: Look,
+  changes: readonly RecentChange[],
+  { parts }: Known,
+): Promise<NewRevision | "later" | null> {
+  const [newest] = changes;
+  const holder = newest === undefined ? "gone" : await readAs(look, "status", newest);
+  if (newest === undefined || typeof holder === "string") return null;
+  const workload = await runnerOf(look, holder);
+  const { object, ref } = workload;
+  const named = { kind: ref.kind.kind, namespace: ref.namespace ?? "", name: ref.name };
+  const began = watchedSince(look.watches, named, mapAt(object, "metadata", "labels"));
+  const isPaused = object.kind === "Deployment" && at(object, "spec", "paused") === true;
+  if (newest.at < began || isPaused || !mayUse(look, "status", ref)) return null;
+  const revision = revisionOf(object);
+  const seen = textAt(object, "status", "workloadObservedGeneration");
+  const isBehind = workload !== holder && seen !== "" && seen !== String(at(holder.object, "metadata", "generation"));
+  if (revision === null || isBehind) return "later";
+  const before = parts.find(({ uid }) => uid === ref.uid);
+  if (before?.revision === revision) return null;
+  const revisions = unlessForbidden(await listRevisions(look.deps.clusters.as(callerOf(look)), workload)) ?? [];
+  const [current, previous] = revisions.toReversed();
+  const change = changes.find(
+    // A Rollout restarts without a new revision.
+    ({ what, at, kind }) =>
+      ofTemplate.includes(what) &&
+      at >= began &&
+      at > (before?.since ?? 0) &&
+      `${kind} ${what}` !== "Rollout restarted",
+  );
+  const since = change?.at ?? rolledAt(holder.object, current, began) ?? (before === undefined ? null : newest.at);
+  if (since === null) return null;
+  const images = imagesOf(at(holder.object, "spec", "template"));
+  const part: Part = {
+    ...named,
+    uid: ref.uid,
+    revision,
+    podPrefix: current === undefined || object.kind === "StatefulSet" ? "" : `${current.name}-`,
+    since,
+    from: previous?.images ?? before?.to ?? [],
+    to: images.length > 0 ? images : (current?.images ?? []),
+    what: whatOf(
+      revisions,
+      parts.filter(({ uid }) => uid === ref.uid),
+      change,
+    ),
+    state: "rolling",
+    done: 0,
+    total: 0,
+    says: "",
+  };
+  return { part, holder, manager: change?.by ?? templateWriter(holder.object).manager };
+}
+
+const callerOf = ({ account }: Look) => ({ kind: "person", person: account, role: null }) as const;
+
+/** A Rollout with a `workloadRef` runs the pods of a Deployment, and both get a new revision. */
+async function runnerOf({ cluster }: Look, live: Live): Promise<Live> {
+  if (live.object.kind !== "Deployment" || hasOwnPods(live.object)) return live;
+  const rollouts = unlessForbidden(await listReferringRollouts(cluster, live.ref.namespace));
+  return rollouts?.find((one) => refersTo(one, live.ref)) ?? live;
+}
+
+function templateWriter(object: JsonObject): { readonly manager: string; readonly at: number } {
+  const writes = writesOf(object)
+    .filter((one) => at(one, "fieldsV1", "f:spec", "f:template") !== undefined)
+    .map((one) => ({ manager: textAt(one, "manager"), at: secondsAt(one, "time") * 1_000 }))
+    .sort((a, b) => b.at - a.at);
+  return writes[0] ?? { manager: "", at: 0 };
+}
+
+/** When the present revision began, from the objects alone; null if that was before the watch. */
+function rolledAt(workload: JsonObject, current: Revision | undefined, began: number): number | null {
+  const isReused = current === undefined || workload.kind === "StatefulSet" || numbersOf(current).length > 1;
+  const written = templateWriter(workload).at;
+  // A manager's time also moves when it writes other fields, but then no rollout follows.
+  const hasRolled =
+    workload.kind === "StatefulSet"
+      ? textAt(workload, "status", "currentRevision") !== textAt(workload, "status", "updateRevision")
+      : Date.parse(textAt(progressing(workload), "lastUpdateTime")) >= written;
+  if (isReused && hasRolled && written >= began) return written;
+  return current !== undefined && current.createdAt >= began ? current.createdAt : null;
+}
+
+/** `earlier` are the workload's releases that the channel has heard of, the newest first. */
+function whatOf(revisions: readonly Revision[], earlier: readonly Part[], change?: RecentChange): Part["what"] {
+  const [current, previous] = revisions.toReversed();
+  if (current === undefined)
+    return change?.what === "created" || change?.what === "restarted" ? change.what : "changed";
+  if (previous === undefined) return current.revision === 1 ? "created" : "changed";
+  // What was rolled back and is deployed again reuses its revision too, but that one is the younger.
+  const lastRun = earlier.find(
+    ({ podPrefix, revision }) => podPrefix === `${current.name}-` || revision === current.name,
+  );
+  if (isOlder(current, previous) && lastRun?.state !== "failed") return "rolled-back";
+  return startsTheSame(current.template, previous.template) ? "restarted" : "changed";
+}
+
+/** A ControllerRevision keeps no former numbers. */
+const isOlder = (one: Revision, other: Revision): boolean =>
+  one.data === null ? Math.min(...numbersOf(one)) < Math.min(...numbersOf(other)) : one.createdAt < other.createdAt;

@@ -1,0 +1,84 @@
+// Reads how far the new revision of a workload has come, and whether it has failed.
+import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../../../../core/json/json.ts";
+import type { UnhealthyPod } from "../../../../core/ports/clusters.ts";
+import { minuteMs } from "../../../../core/time/duration.ts";
+import { formatRolloutState, rolloutRevision, rolloutState } from "../../../../kubernetes/argo-rollout.ts";
+import { rolloutStatus } from "../../../../kubernetes/rollout-status.ts";
+import type { Part } from "./release.ts";
+
+/** The revision that the controller works on. null while it has not seen the last change. */
+export function revisionOf(workload: JsonObject): string | null {
+  const { kind, metadata, status } = workload;
+  if (String(at(status, "observedGeneration")) !== String(at(metadata, "generation"))) return null;
+  if (kind === "StatefulSet") return textAt(status, "updateRevision") || null;
+  const annotation = kind === "Rollout" ? rolloutRevision : "deployment.kubernetes.io/revision";
+  return textAt(metadata, "annotations", annotation) || null;
+}
+
+export const progressing = (workload: JsonObject): Json | undefined =>
+  listAt(workload, "status", "conditions").find((one) => textAt(one, "type") === "Progressing");
+
+type Progress = Pick<Part, "state" | "done" | "total" | "says">;
+
+export function nextPart(part: Part, workload: JsonObject, troubled: readonly UnhealthyPod[], now: number): Part {
+  const revision = revisionOf(workload);
+  if (revision === null) return part;
+  if (revision !== part.revision) return { ...part, state: "replaced" };
+  const progress = workload.kind === "Rollout" ? ofRollout(workload) : ofWorkload(part, workload);
+  if (progress.state === "healthy") return { ...part, ...progress };
+  const failure = progress.state === "failed" ? progress.says : podFailure(part, troubled, now);
+  // A crashing pod runs between its crashes, so a failure stands until the revision is healthy.
+  if (part.state === "failed") return part;
+  return { ...part, ...progress, ...(failure === null ? {} : { state: "failed", says: failure }) };
+}
+
+/** The status does not say which available pods are new. Old ones are taken to be available. */
+function countsOf({ spec, status }: JsonObject): Pick<Part, "done" | "total"> {
+  const count = (field: string): number => numberAt(status, 0, field);
+  const total = numberAt(spec, 1, "replicas");
+  const available = at(status, "availableReplicas") === undefined ? count("readyReplicas") : count("availableReplicas");
+  const old = count("replicas") - count("updatedReplicas");
+  return { done: Math.max(0, Math.min(available - old, total)), total };
+}
+
+function ofWorkload({ podPrefix }: Part, workload: JsonObject): Progress {
+  const counts = { ...countsOf(workload), says: "" };
+  const { kind } = rolloutStatus(workload);
+  if (kind === "done" || (kind === "unsupported" && counts.done >= counts.total))
+    return { ...counts, state: "healthy" };
+  if (kind === "unsupported")
+    return { ...counts, state: "paused", says: "Its pods are replaced once they are deleted." };
+  // After a rollback, the condition is about the previous revision for a moment.
+  if (kind === "failed" && textAt(progressing(workload), "message").includes(podPrefix.slice(0, -1)))
+    return { ...counts, state: "failed", says: "It has exceeded its progress deadline." };
+  return { ...counts, state: at(workload, "spec", "paused") === true ? "paused" : "rolling" };
+}
+
+function ofRollout(rollout: JsonObject): Progress {
+  const state = rolloutState(rollout);
+  const counts = { ...countsOf(rollout), says: "" };
+  if (!state.isSeen) return { ...counts, state: "rolling" };
+  if (state.isAborted || state.phase === "Degraded")
+    return { ...counts, state: "failed", says: state.message || "It was aborted." };
+  if (state.phase === "Healthy" && state.isStable) return { ...counts, state: "healthy" };
+  return { ...counts, state: state.phase === "Paused" ? "paused" : "rolling", says: formatRolloutState(state) };
+}
+
+const cannotStart = /^(ImagePullBackOff|InvalidImageName|ErrImageNeverPull|CreateContainer(Config)?Error)$/;
+/** One crash at the start, as while a database wakes up, is no failure. */
+const failingRestarts = 2;
+/** A Deployment's default. A StatefulSet has no deadline of its own. */
+const deadlineMs = 10 * minuteMs;
+
+function podFailure(part: Part, troubled: readonly UnhealthyPod[], now: number): string | null {
+  const pod = troubled.find(
+    ({ workload, name, reason, restarts, sinceMs }) =>
+      workload === `${part.kind}/${part.name}` &&
+      reason !== "Terminating" &&
+      (part.podPrefix === "" ? now - sinceMs > part.since - 1_000 : name.startsWith(part.podPrefix)) &&
+      (cannotStart.test(reason) ||
+        restarts >= failingRestarts ||
+        (part.kind === "StatefulSet" && sinceMs > deadlineMs)),
+  );
+  return pod === undefined ? null : `New pods fail: ${pod.reason}.`;
+}

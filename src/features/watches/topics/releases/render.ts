@@ -1,0 +1,113 @@
+// Renders a release: what it is and how it stands, its versions, its author, and for a failure the way back.
+import { accountPrefix } from "../../../../core/account.ts";
+import { fieldManager } from "../../../../core/kube/kube.ts";
+import type { Button, Icon, Message, Piece, Text } from "../../../../core/messages/message.ts";
+import { bold, code, message, person, time } from "../../../../core/messages/message.ts";
+import { formatReleaseArgs } from "../../../../core/records/helm.ts";
+import { oneLine } from "../../../../core/text/one-line.ts";
+import { visible } from "../../../../core/text/visible.ts";
+import { shortImage } from "../../../../kubernetes/images.ts";
+import { type Author, type Part, type Release, type ReleaseState, releasedKinds } from "./release.ts";
+
+const states: Readonly<Record<ReleaseState, readonly [Icon, string]>> = {
+  rolling: ["run", "is rolling out"],
+  paused: ["wait", "is paused"],
+  failed: ["stop", "has failed"],
+  healthy: ["ok", "is healthy"],
+  replaced: ["info", "was replaced by the next"],
+  deleted: ["info", "has ended: it was deleted"],
+};
+
+const owners: Readonly<Record<string, string>> = {
+  Helm: "Helm release",
+  Application: "Argo CD application",
+  Kustomization: "Flux Kustomization",
+  HelmRelease: "Flux HelmRelease",
+};
+
+const maxParts = 6;
+const nouns = { created: "First release", changed: "Release", restarted: "Restart", "rolled-back": "Rollback" };
+
+export function releaseTitle({ subject, parts, state }: Release): string {
+  const what = releasedKinds.includes(subject.kind) ? (parts[0]?.what ?? "changed") : "changed";
+  return `${nouns[what]} of ${subject.name} ${states[state][1]}`;
+}
+
+export function releaseMessage(release: Release, cluster: string): Message {
+  const { subject, namespace, sync, parts, state, since, author } = release;
+  const title = releaseTitle(release);
+  const isAlone = releasedKinds.includes(subject.kind);
+  const worstFirst = parts.toSorted((a, b) => Number(b.state === "failed") - Number(a.state === "failed"));
+  const versions = worstFirst
+    .slice(0, maxParts)
+    .map((part): Text => [...(isAlone ? [] : [bold(part.name), ": "]), ...imageText(part)]);
+  const more: readonly Text[] = parts.length > maxParts ? [[`and ${parts.length - maxParts} more workloads`]] : [];
+  const synced: readonly Text[] = sync === null || sync.to === "" ? [] : [arrow(sync.from, sync.to)];
+  const place = `${owners[subject.kind] ?? subject.kind} in ${namespace} on ${cluster}`;
+  return message(`${title} in ${namespace} on ${cluster}`, [
+    { kind: "text", icon: states[state][0], text: [bold(title)] },
+    ...lines([...synced, ...versions, ...more]),
+    ...statusOf(release, worstFirst),
+    { kind: "small", text: [place, ...authorText(author), " · ", time(since)] },
+    ...(state === "failed" ? [{ kind: "buttons", buttons: buttonsOf(release, cluster) } as const] : []),
+  ]);
+}
+
+const lines = (all: readonly Text[]): readonly Piece[] =>
+  all.length === 0 ? [] : [{ kind: "text", text: all.flatMap((one, index) => (index === 0 ? one : ["\n", ...one])) }];
+
+const shown = (text: string): string => visible(oneLine(text, 200));
+
+const arrow = (from: string, to: string): Text =>
+  from === "" || from === to ? [code(shown(to))] : [code(shown(from)), " → ", code(shown(to))];
+
+const brief = (images: readonly string[]): string =>
+  images.map((one) => shortImage(one).replace(/(@sha256:[0-9a-f]{8})[0-9a-f]+$/, "$1")).join(", ");
+
+function imageText({ from, to, what }: Part): Text {
+  const [gone, come] = [from.filter((one) => !to.includes(one)), to.filter((one) => !from.includes(one))];
+  if (come.length === 0)
+    return [code(shown(brief(to))), what === "restarted" ? ", restarted" : ", with other settings"];
+  const isOtherRegistry = brief(gone) === brief(come);
+  return isOtherRegistry ? arrow(gone.join(", "), come.join(", ")) : arrow(brief(gone), brief(come));
+}
+
+function statusOf({ state, sync, parts }: Release, worstFirst: readonly Part[]): readonly Piece[] {
+  if (state === "deleted") return [];
+  const said = worstFirst.filter((one) => one.says !== "" && (state !== "replaced" || one.state === "failed"));
+  const reasons = [
+    ...(sync === null || sync.says === "" ? [] : [sync.says]),
+    ...said.slice(0, 3).map(({ name, says }) => (parts.length > 1 ? `${name}: ${says}` : says)),
+  ];
+  const sum = (field: "done" | "total"): number => parts.reduce((all, one) => all + one[field], 0);
+  const isCounted = (state === "rolling" || state === "paused") && sum("total") > 0;
+  return [
+    ...lines(reasons.map((one) => [visible(one)])),
+    ...(isCounted
+      ? [{ kind: "progress", done: sum("done"), total: sum("total"), label: "new pods ready" } as const]
+      : []),
+  ];
+}
+
+function authorText({ name, request, isOutside }: Author): Text {
+  if (isOutside === true) return [" · by ", code(shown(name)), ", outside the bot"];
+  if (request === null) return name === "" ? [] : [" · by ", name === fieldManager ? "this bot" : code(shown(name))];
+  const { id, userId } = request;
+  return [" · by ", userId.startsWith(accountPrefix) ? userId : person(userId), ", request ", code(id)];
+}
+
+/** `rollback` finds the way through the workload's owner by itself. */
+function buttonsOf({ subject, sync, parts }: Release, cluster: string): readonly Button[] {
+  const run = (label: string, value: string): Button => ({ action: "run-command", label, value });
+  const failed = parts.find(({ state }) => state === "failed");
+  const target = ({ namespace, kind, name }: Release["subject"]): string =>
+    `${cluster}:${namespace}/${kind.toLowerCase()}/${name}`;
+  const helmArgs = formatReleaseArgs({ ...subject, cluster });
+  const ofOwner = subject.kind === "Helm" ? `helm status ${helmArgs}` : `apps ${target(subject)}`;
+  const why = run("Why?", failed === undefined ? ofOwner : `diagnose ${target(failed)}`);
+  if (subject.kind === "Helm" && sync !== null)
+    return sync.from === "" ? [why] : [why, { ...run("Roll back", `helm rollback ${helmArgs}`), style: "primary" }];
+  const back = failed ?? parts.find(({ what }) => what !== "created");
+  if (back === undefined || back.what === "created") return [why];
+  return [why, { ...run("Roll back", `rollback ${target(back)}`), style: "primary" }];
+}

@@ -1,0 +1,47 @@
+// The buttons under an alert: find its cause, silence it, or declare an incident.
+import { diagnoseCommand } from "../../core/alerts/diagnose-command.ts";
+import { alertTitle, firedAlert } from "../../core/alerts/fired-alert.ts";
+import { type ClusterScope, defaultLabel } from "../../core/config/cluster-scope.ts";
+import type { Button } from "../../core/messages/message.ts";
+import type { FiredAlert } from "../../core/records/alert.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import type { Alert } from "./port.ts";
+import { matchersOf } from "./signals.ts";
+
+/** `group`: the alerts of one name, severity and cluster. */
+export function alertButtons(group: readonly Alert[], scope: ClusterScope, instance: string): readonly Button[] {
+  const fired = group.map((one) => firedAlert(one, [scope]));
+  const [first] = fired;
+  if (first === undefined) return [];
+  const matchers = sharedMatchers(group, scope);
+  const on = first.cluster === null ? "" : ` --cluster ${first.cluster}`;
+  return [
+    { ...button("Why?", diagnoseCommand(first, fired)), style: "primary" },
+    ...(matchers === null ? [] : [button("Silence", `silence ${matchers} --for 1h${on} --instance ${instance}`)]),
+    declareButton(first),
+  ];
+}
+
+const button = (label: string, command: string): Button => ({
+  action: "run-command",
+  label,
+  value: escapedText(command),
+});
+
+/** What all the alerts have in common, their name at least. Null if a label can't be put into a command. */
+function sharedMatchers(group: readonly Alert[], scope: ClusterScope): string | null {
+  const each = group.map(({ labels }) => matchersOf(labels, scope.label ?? defaultLabel).matchers?.split(" ") ?? []);
+  const shared = (each[0] ?? []).filter((matcher) => each.every((one) => one.includes(matcher)));
+  return shared.length === 0 ? null : shared.join(" ");
+}
+
+/** The alert's words become a title, so none of them may be read as a flag. */
+function declareButton(fired: FiredAlert): Button {
+  const { cluster, namespace, workload } = fired;
+  const title = oneLine(alertTitle(fired), 140)
+    .replaceAll(/["“”„‟«»″`]/g, "'")
+    .replaceAll(/(^| )[\p{Pd}−]+(?=\p{L})/gu, "$1");
+  const on = `${cluster === null ? "" : `${cluster}:`}${namespace === null ? "" : `${namespace}/`}${workload ?? ""}`;
+  return button("Declare an incident", `incident "${title}"${on === "" ? "" : ` --on ${on}`}`);
+}

@@ -1,0 +1,97 @@
+// Passes a cluster's changes on to subscribers: from the watches that fill the caches, or from a watch of metadata.
+import type { RandomBytes } from "../../core/ids.ts";
+import { collectionPath, resourceName } from "../../core/kube/kube.ts";
+import type { ObjectEvent, ObjectListener, SubscribeOptions } from "../../core/ports/object-events.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { minuteMs } from "../../core/time/duration.ts";
+import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
+import { mayWatch } from "./access.ts";
+import { BackOff } from "./back-off.ts";
+import type { Discovery } from "./discovery.ts";
+import { type ReflectorParts, reflect, type Sink } from "./reflector.ts";
+
+/** These are watched anyway. */
+const cached: ReadonlySet<string> = new Set([
+  "pods",
+  "nodes",
+  "deployments.apps",
+  "statefulsets.apps",
+  "daemonsets.apps",
+  "configmaps",
+  "secrets",
+  rolloutResource,
+]);
+
+/** A kind that is installed later, or a permission that is granted later, is noticed within this time. */
+const askAgainMs = 5 * minuteMs;
+
+type Parts = Pick<ReflectorParts, "api" | "clock" | "log"> & { readonly random: RandomBytes };
+
+export class ObjectEvents {
+  readonly #parts: Parts;
+  readonly #discovery: Discovery;
+  readonly #listeners = new Map<string, Set<ObjectListener>>();
+  readonly #forbidden = new Set<string>();
+
+  constructor(parts: Parts, discovery: Discovery) {
+    this.#parts = parts;
+    this.#discovery = discovery;
+  }
+
+  /** The sink of a resource that is watched anyway. Subscribers get its events after the caches have. */
+  sinkOf(resource: string): Sink {
+    return sinkFor((event) => {
+      if (event.type === "unavailable") this.#forbidden.add(resource);
+      if (event.type === "listed") this.#forbidden.delete(resource);
+      for (const listener of this.#listeners.get(resource) ?? []) listener(event);
+    });
+  }
+
+  async subscribe(resource: string, listener: ObjectListener, options: SubscribeOptions): Promise<void> {
+    // A signal of its own: many waits on one would look like a leak of listeners.
+    const signal = AbortSignal.any([options.signal]);
+    if (options.withExisting || !cached.has(resource)) return this.#watchMetadata(resource, listener, signal);
+    const listeners = this.#listeners.get(resource) ?? new Set();
+    this.#listeners.set(resource, listeners.add(listener));
+    if (this.#forbidden.has(resource)) listener({ type: "unavailable", reason: "forbidden" });
+    if (!signal.aborted) await new Promise((resolve) => signal.addEventListener("abort", resolve, { once: true }));
+    listeners.delete(listener);
+  }
+
+  async #watchMetadata(resource: string, listener: ObjectListener, signal: AbortSignal): Promise<void> {
+    const { api, clock, log, random } = this.#parts;
+    const backOff = new BackOff(api.timing, random);
+    while (!signal.aborted) {
+      const kinds = await this.#discovery.kinds();
+      const kind = isRefusal(kinds) ? undefined : kinds.find((one) => resourceName({ kind: one }) === resource);
+      const may = isRefusal(kinds) ? kinds : kind !== undefined && (await mayWatch(api, kind));
+      if (isRefusal(may)) await clock.wait(backOff.next(null), signal);
+      else if (kind !== undefined && may) {
+        const what = { path: collectionPath(kind, null), sink: sinkFor(listener), isMetadataOnly: true } as const;
+        await reflect({ api, clock, log, backOff, mayBeForbidden: true, mayBeGone: true, ...what }, signal);
+      } else {
+        listener({ type: "unavailable", reason: kind === undefined ? "no-kind" : "forbidden" });
+        await clock.wait(askAgainMs, signal);
+      }
+    }
+  }
+}
+
+function sinkFor(notify: (event: ObjectEvent) => void): Sink {
+  let isForbidden = false;
+  return {
+    listing() {
+      isForbidden = false;
+    },
+    forbidden() {
+      isForbidden = true;
+      notify({ type: "unavailable", reason: "forbidden" });
+    },
+    listed() {
+      if (!isForbidden) notify({ type: "listed" });
+    },
+    put: (object) => notify({ type: "put", object }),
+    remove: (object) => notify({ type: "removed", object }),
+    heard() {},
+  };
+}

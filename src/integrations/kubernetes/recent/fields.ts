@@ -1,0 +1,88 @@
+// Tells which fields of an object a write changed, from hashes of the earlier fields or from managedFields.
+import { isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { tryJson } from "../../../core/json/read-json.ts";
+
+/** Pairs of a path's hash and its value's hash; for a map, its number of fields. Eight bytes a field, and no value. */
+export type FieldHashes = Int32Array;
+
+export interface ChangedField {
+  /** As managedFields write it: `f:containers`, `k:{"name":"app"}`. */
+  readonly path: readonly string[];
+  /** `set`: the writer now owns it. `list`: it may share it. `removed`: something below it is gone, which nobody owns. */
+  readonly how: "set" | "list" | "removed";
+}
+
+const listsByName: ReadonlySet<string> = new Set(["containers", "initContainers", "env", "volumes"]);
+
+/** FNV-1a. */
+function hashed(start: number, text: string): number {
+  let hash = start;
+  for (let index = 0; index < text.length; index += 1) hash = Math.imul(hash ^ text.charCodeAt(index), 16_777_619);
+  return Math.imul(hash ^ 0xffff, 16_777_619);
+}
+
+/** null for a value that is compared as a whole. */
+function childrenOf(name: string, value: Json): readonly (readonly [string, Json])[] | null {
+  if (isJsonObject(value)) return Object.entries(value);
+  return Array.isArray(value) && listsByName.has(name) ? listAt(value).map((one) => [textAt(one, "name"), one]) : null;
+}
+
+const valueHash = (value: Json): number => hashed(1, typeof value === "string" ? value : JSON.stringify(value));
+
+export function hashFields(object: JsonObject): FieldHashes {
+  const pairs: number[] = [];
+  const visit = (place: number, name: string, value: Json): void => {
+    const children = childrenOf(name, value);
+    pairs.push(place, children?.length ?? valueHash(value));
+    for (const [key, child] of children ?? []) visit(hashed(place, key), key, child);
+  };
+  visit(1, "", object);
+  return Int32Array.from(pairs);
+}
+
+export function changedFields(before: FieldHashes, object: JsonObject): readonly ChangedField[] {
+  const known = new Map<number, number | undefined>();
+  for (const [index, place] of before.entries()) if (index % 2 === 0) known.set(place, before[index + 1]);
+  const changed: ChangedField[] = [];
+  const visit = (place: number, name: string, value: Json, path: readonly string[]): void => {
+    const children = childrenOf(name, value);
+    // A new item of a list is one change. Of a new map, its keys say more.
+    if (children === null || (!known.has(place) && (children.length === 0 || path.at(-1)?.startsWith("k:")))) {
+      if (known.get(place) !== valueHash(value)) changed.push({ path, how: Array.isArray(value) ? "list" : "set" });
+      return;
+    }
+    const kept = children.filter(([key]) => known.has(hashed(place, key))).length;
+    if (kept < (known.get(place) ?? 0)) changed.push({ path, how: "removed" });
+    for (const [key, child] of children) {
+      const element = Array.isArray(value) ? `k:${JSON.stringify({ name: key })}` : `f:${key}`;
+      visit(hashed(place, key), key, child, [...path, element]);
+    }
+  };
+  visit(1, "", object, []);
+  return changed;
+}
+
+/** The paths in a manager's `fieldsV1`. They end at a list whose keys are no names, since those are values. */
+export function ownedPaths(fields: JsonObject, path: readonly string[] = []): readonly (readonly string[])[] {
+  const elements = Object.keys(fields).filter((one) => one !== ".");
+  const isNamed = (one: string): boolean => one.startsWith("f:") || one.startsWith('k:{"name":');
+  if (elements.length === 0 || !elements.every(isNamed)) return path.length === 0 ? [] : [path];
+  return elements.flatMap((one) => ownedPaths(mapAt(fields, one), [...path, one]));
+}
+
+/** How many fields all managers own. It falls when a field is removed, which leaves no other trace in metadata. */
+export function countOwned(object: JsonObject): number {
+  const count = (fields: Json | undefined): number =>
+    Object.values(mapAt(fields)).reduce<number>((sum, below) => sum + 1 + count(below), 0);
+  return listAt(object, "metadata", "managedFields").reduce<number>((sum, one) => sum + count(mapAt(one).fieldsV1), 0);
+}
+
+/** `spec.template.spec.containers[app].image` */
+export function formatPath(path: readonly string[]): string {
+  const parts = path.map((element) => {
+    const name = element.slice(2);
+    if (element.startsWith("k:")) return `[${textAt(tryJson(name), "name")}]`;
+    return /^[\w-]+$/.test(name) ? `.${name}` : `[${name}]`;
+  });
+  return parts.join("").replace(/^\./, "");
+}

@@ -1,0 +1,120 @@
+// Keeps the last day's single writes that no well-known controller made, with their fields and without values.
+import { type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { fieldManager, requestAnnotation } from "../../../core/kube/kube.ts";
+import { type ChangesQuery, type RecentChange, recentChangesRetentionMs } from "../../../core/ports/recent-changes.ts";
+import { helmReleaseOf } from "../../../kubernetes/gitops/claimed-owners.ts";
+import { isControllerManager, isHelmManager } from "../../../kubernetes/manager-names.ts";
+import { lastAppliedAnnotation } from "../../../kubernetes/normalise.ts";
+import { createdAt, lastWritten, secondsAt, writesOf } from "../../../kubernetes/writers.ts";
+import { formatPath, ownedPaths } from "./fields.ts";
+
+/** About 2 MB together. One object that is written all the time can't push out the others. */
+const maxWrites = 2_000;
+const maxOfObject = 50;
+const maxFields = 12;
+
+export interface DetectedWrite extends Pick<RecentChange, "by" | "from" | "to"> {
+  readonly what: "created" | "changed" | "deleted";
+  readonly paths: readonly (readonly string[])[];
+  readonly isExact: boolean;
+}
+
+/** Tools and controllers keep their books in these. */
+export const isBookkeeping = (annotation: string): boolean =>
+  annotation === lastAppliedAnnotation ||
+  annotation === requestAnnotation ||
+  /^(deployment\.kubernetes\.io\/|rollout\.argoproj\.io\/|deprecated\.daemonset\.)/.test(annotation);
+
+/** Where the earlier state of the object is not known, all that the manager owns may have changed. */
+export function writeBy(object: JsonObject, by: string): DetectedWrite {
+  const isBook = (path: readonly string[]): boolean =>
+    path[1] === "f:annotations" && isBookkeeping(path[2]?.slice(2) ?? "");
+  const entries = isRoutine(by, object) ? [] : writesOf(object).filter((one) => textAt(one, "manager") === by);
+  const paths = entries.flatMap((one) => ownedPaths(mapAt(one, "fieldsV1"))).filter((path) => !isBook(path));
+  return { what: "changed", by, paths, isExact: paths.length === 1 };
+}
+
+/** The last write of an object that is seen for the first time. None if the object does not tell. */
+export function lastWriteOf(object: JsonObject): readonly DetectedWrite[] {
+  const written = lastWritten(object);
+  const entries = writesOf(object);
+  const last = entries.filter((one) => written > 0 && secondsAt(one, "time") === written);
+  const isNew = written - createdAt(object) < 2 && entries.length === 1;
+  return [...new Set(last.map((one) => textAt(one, "manager")))].map((by) =>
+    isNew ? { what: "created", by, paths: [], isExact: true } : writeBy(object, by),
+  );
+}
+
+const ownerAnnotations = /^(meta\.helm\.sh\/release-|argocd\.argoproj\.io\/(tracking-id|hook)$|helm\.sh\/hook$)/;
+
+/** The part of an object that tells who owns it and which watches cover it. */
+function outlineOf(object: JsonObject): JsonObject {
+  const metadata = mapAt(object, "metadata");
+  const annotations = Object.entries(mapAt(metadata, "annotations")).filter(([key]) => ownerAnnotations.test(key));
+  const managers = listAt(metadata, "managedFields").filter((one) => textAt(one, "subresource") === "");
+  return {
+    metadata: {
+      name: textAt(metadata, "name"),
+      namespace: textAt(metadata, "namespace"),
+      resourceVersion: textAt(metadata, "resourceVersion"),
+      generation: numberAt(metadata, 0, "generation"),
+      labels: mapAt(metadata, "labels"),
+      annotations: Object.fromEntries(annotations),
+      ownerReferences: listAt(metadata, "ownerReferences"),
+      managedFields: managers.map((one) => ({ manager: textAt(one, "manager") })),
+    },
+  };
+}
+
+function isRoutine(by: string, object: JsonObject): boolean {
+  const isHelms = helmReleaseOf(object) !== null || textAt(object, "metadata", "annotations", "helm.sh/hook") !== "";
+  return by === fieldManager || isControllerManager(by) || (isHelmManager(by) && isHelms);
+}
+
+interface Seen {
+  readonly kind: string;
+  readonly object: JsonObject;
+  /** Both in ms. */
+  readonly at: number;
+  readonly writtenAt: number;
+  readonly isFound: boolean;
+}
+
+export class WriteLog {
+  readonly #now: () => number;
+  /** By object; the one that was written last comes last. */
+  readonly #writes = new Map<string, RecentChange[]>();
+  #count = 0;
+
+  constructor(now: () => number) {
+    this.#now = now;
+  }
+
+  add({ kind, object, at, writtenAt, isFound }: Seen, { paths, isExact, ...detected }: DetectedWrite): void {
+    if (detected.by !== null && isRoutine(detected.by, object)) return;
+    const [namespace, name] = [textAt(object, "metadata", "namespace"), textAt(object, "metadata", "name")];
+    const fields = paths.slice(0, maxFields).map(formatPath);
+    const write = { fields, fieldCount: paths.length, isExact, isFound, writtenAt, outline: outlineOf(object) };
+    const key = `${kind} ${namespace}/${name}`;
+    const before = this.#writes.get(key) ?? [];
+    const added = { kind, namespace, name, ...detected, at, firstAt: at, times: 1, request: null, write };
+    const kept = [...before, added].slice(-maxOfObject);
+    this.#writes.delete(key);
+    this.#writes.set(key, kept);
+    this.#count += kept.length - before.length;
+    for (const [oldest, writes] of this.#writes) {
+      if (this.#count <= maxWrites) break;
+      this.#writes.delete(oldest);
+      this.#count -= writes.length;
+    }
+  }
+
+  /** The newest first. */
+  list({ since, namespace }: ChangesQuery): readonly RecentChange[] {
+    const from = Math.max(since, this.#now() - recentChangesRetentionMs);
+    return [...this.#writes.values()]
+      .flatMap((writes) => writes.filter((one) => one.at >= from && (namespace ?? one.namespace) === one.namespace))
+      .reverse()
+      .sort((a, b) => b.at - a.at);
+  }
+}

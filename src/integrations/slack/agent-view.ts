@@ -1,0 +1,27 @@
+// Adds Slack's agent view to the app's manifest. It needs a paid plan, so manifest.json does not have it.
+import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+
+/** Slack takes at most four prompts. Each sends an exact command that only reads. */
+export const agentView = {
+  agent_description:
+    "Ask how your platform is doing, or ask for a change. What is dangerous waits for approvals. No language model reads your messages.",
+  suggested_prompts: [
+    { title: "What's broken?", message: "status" },
+    { title: "What waits for approval?", message: "approvals" },
+    { title: "What changed recently?", message: "changes" },
+    { title: "What can I ask?", message: "help" },
+  ],
+} as const;
+
+/** Slack asks for it with the agent view. No call of the bot needs it. */
+export const agentScope = "assistant:write";
+
+export function withAgentView(manifest: Json): JsonObject {
+  const oauth = mapAt(manifest, "oauth_config");
+  const bot = [...listAt(oauth, "scopes", "bot").map((scope) => textAt(scope)), agentScope].sort();
+  return {
+    ...mapAt(manifest),
+    features: { ...mapAt(manifest, "features"), agent_view: agentView },
+    oauth_config: { ...oauth, scopes: { ...mapAt(oauth, "scopes"), bot } },
+  };
+}

@@ -1,0 +1,80 @@
+// Remembers which of Slack's newer blocks each way of sending refuses, and which an acknowledgement may carry.
+import type { KnownBlock } from "@slack/types";
+import type { Clock } from "../../core/ports/clock.ts";
+import { hourMs, minuteMs } from "../../core/time/duration.ts";
+import { isNewer, olderBlocks } from "./render/older-blocks.ts";
+
+type Blocks = readonly KnownBlock[];
+
+/** "basic": the newer blocks are never sent. */
+export type BlockStyle = "auto" | "basic";
+
+export const responseUrl = "response_url";
+
+/** After this Slack is tried again, so that a workspace that gains or loses a block needs no restart. */
+const rememberedMs = hourMs;
+/** A fault inside Slack may have nothing to do with the blocks. */
+const suspectedMs = 5 * minuteMs;
+
+/** A `way` is a method of the Web API, or `responseUrl`. */
+export class BlockSupport {
+  readonly #clock: Pick<Clock, "now">;
+  readonly #style: BlockStyle;
+  /** By way and type. */
+  readonly #avoidedUntil = new Map<string, number>();
+  /** By type. */
+  readonly #takenUntil = new Map<string, number>();
+
+  constructor(clock: Pick<Clock, "now">, style: BlockStyle) {
+    this.#clock = clock;
+    this.#style = style;
+  }
+
+  avoids(way: string, blocks: Blocks): boolean {
+    const now = this.#clock.now();
+    const isAvoided = ({ type }: KnownBlock): boolean => (this.#avoidedUntil.get(`${way} ${type}`) ?? 0) > now;
+    return this.#style === "basic" || blocks.some(isAvoided);
+  }
+
+  refused(way: string, blocks: Blocks): void {
+    this.#avoid(way, blocks, rememberedMs);
+  }
+
+  suspected(way: string, blocks: Blocks): void {
+    this.#avoid(way, blocks, suspectedMs);
+  }
+
+  /** The older blocks were refused too, so the newer ones were not the reason. */
+  forget(way: string, blocks: Blocks): void {
+    for (const { type } of blocks) this.#avoidedUntil.delete(`${way} ${type}`);
+  }
+
+  takenByUrl(blocks: Blocks): void {
+    for (const type of unprovenTypes(blocks)) this.#takenUntil.set(type, this.#clock.now() + rememberedMs);
+  }
+
+  /**
+   * The blocks for the acknowledgement of a command; null if the answer must go by its response_url. Slack never reports
+   * that it dropped an acknowledgement, so one carries only types that a response_url has taken lately.
+   */
+  forAck(blocks: Blocks): Blocks | null {
+    const chosen = blocks.some(isNewer) && this.avoids(responseUrl, blocks) ? olderBlocks(blocks, "message") : blocks;
+    const isTaken = (type: string): boolean => (this.#takenUntil.get(type) ?? 0) > this.#clock.now();
+    return unprovenTypes(chosen).every(isTaken) ? chosen : null;
+  }
+
+  #avoid(way: string, blocks: Blocks, forMs: number): void {
+    for (const { type } of blocks.filter(isNewer)) {
+      this.#avoidedUntil.set(`${way} ${type}`, this.#clock.now() + forMs);
+      this.#takenUntil.delete(type);
+    }
+  }
+}
+
+/** Slack documents these only for chat.postMessage. */
+function unprovenTypes(blocks: Blocks): readonly string[] {
+  return blocks.flatMap((block) => {
+    if (block.type === "container") return [block.type, ...unprovenTypes(block.child_blocks)];
+    return block.type === "table" || isNewer(block) ? [block.type] : [];
+  });
+}

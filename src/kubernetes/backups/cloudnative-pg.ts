@@ -1,0 +1,78 @@
+// Reads the backups of each CloudNativePG Cluster, and builds the content of a new Backup.
+import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { fullName, labelsOf } from "../../core/kube/kube.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import { isFullyListed, type Lister } from "../live/list.ts";
+import type { Live } from "../live/live.ts";
+import type { Content } from "../live/made-from.ts";
+import {
+  attemptOf,
+  attemptsFromStatus,
+  type BackupSystem,
+  type FoundBackups,
+  keyOf,
+  systemLabelOf,
+  timeAt,
+} from "./system.ts";
+
+/** The Backups are read, since a Cluster's `lastSuccessfulBackup` stays empty with plugins. */
+export async function postgresSystems(list: Lister): Promise<FoundBackups> {
+  const of = (resource: string) => list(`${resource}.postgresql.cnpg.io`);
+  const [clusters, schedules, backups] = await Promise.all([of("clusters"), of("scheduledbackups"), of("backups")]);
+  const byDatabase = (some: readonly Live[]) => Map.groupBy(some, (one) => keyOf(one, databaseOf(one)));
+  const [made, planned] = [byDatabase(backups.items), byDatabase(schedules.items)];
+  const databases = [...byDatabase([...clusters.items, ...schedules.items])];
+  const systems = databases.flatMap(([key, [first, ...others]]): BackupSystem | [] => {
+    if (first === undefined) return [];
+    const own = planned.get(key) ?? [];
+    const active = own.find(({ object }) => at(object, "spec", "suspend") !== true);
+    const attempts = (made.get(key) ?? []).map((one) => attemptOf(one, timeAt(one.object, "status", "stoppedAt")));
+    return {
+      name: systemLabelOf(first) || databaseOf(first),
+      sources: [first, ...others],
+      start: (active ?? own[0])?.ref ?? (specFromCluster(first) === null ? null : first.ref),
+      attempts: [...attempts, ...attemptsFromStatus(first, "lastSuccessfulBackup")],
+      isWhole: isFullyListed(first, clusters, schedules, backups),
+      isPaused: own.length > 0 && active === undefined,
+      ...(failsToArchive(first) ? { trouble: "WAL archiving is failing." } : {}),
+    };
+  });
+  return { systems, gaps: [...clusters.gaps, ...schedules.gaps, ...backups.gaps] };
+}
+
+const databaseOf = ({ ref, object }: Live): string => textAt(object, "spec", "cluster", "name") || ref.name;
+
+function failsToArchive({ object }: Live): boolean {
+  const archiving = listAt(object, "status", "conditions").find((one) => textAt(one, "type") === "ContinuousArchiving");
+  return textAt(archiving, "status") === "False";
+}
+
+/** Builds a Backup. It gets the labels of its source, so that policy rules on those labels apply to it. */
+export function postgresBackup(source: Live): Content | Refusal {
+  const { ref, object } = source;
+  const spec = ref.kind.kind === "Cluster" ? specFromCluster(source) : specFromSchedule(source);
+  if (spec !== null)
+    return { metadata: { labels: { ...labelsOf(object), "cnpg.io/cluster": databaseOf(source) } }, spec };
+  return refuse(
+    "bad-argument",
+    `${fullName(ref)} has no backup method: no backup plugin, object store or volume snapshots.`,
+    `Configure one, or name a ScheduledBackup. To list those: \`/ops get scheduledbackups -n ${ref.namespace} --cluster ${ref.cluster}\``,
+  );
+}
+
+/** What the operator copies (api/v1/scheduledbackup_funcs.go). */
+const copied = ["cluster", "target", "method", "online", "onlineConfiguration", "pluginConfiguration"];
+
+function specFromSchedule({ object }: Live): JsonObject {
+  return Object.fromEntries(Object.entries(mapAt(object, "spec")).filter(([key]) => copied.includes(key)));
+}
+
+function specFromCluster({ ref, object }: Live): JsonObject | null {
+  const cluster = { name: ref.name };
+  const plugin = listAt(object, "spec", "plugins").find(
+    (one) => at(one, "isWALArchiver") === true && at(one, "enabled") !== false,
+  );
+  if (plugin !== undefined) return { cluster, method: "plugin", pluginConfiguration: { name: textAt(plugin, "name") } };
+  const method = ["barmanObjectStore", "volumeSnapshot"].find((one) => isJsonObject(at(object, "spec", "backup", one)));
+  return method === undefined ? null : { cluster, method };
+}

@@ -1,0 +1,64 @@
+// Reads the backups made by CronJobs and plain Jobs that carry the backup label.
+import { at, listAt, textAt } from "../../core/json/json.ts";
+import { isFullyListed, type Lister } from "../live/list.ts";
+import type { Live } from "../live/live.ts";
+import {
+  attemptOf,
+  attemptsFromStatus,
+  type BackupAttempt,
+  type BackupSystem,
+  backupLabel,
+  type FoundBackups,
+  keyOf,
+  newestOf,
+  systemLabelOf,
+  timeAt,
+} from "./system.ts";
+
+const labelSelector = `${backupLabel},${backupLabel}!=`;
+
+/** Each CronJob is its own system, so that one that works never hides one that fails. */
+export async function jobSystems(list: Lister): Promise<FoundBackups> {
+  const [crons, labelled] = await Promise.all([
+    list("cronjobs.batch", { labelSelector }),
+    list("jobs.batch", { labelSelector }),
+  ]);
+  // Jobs do not inherit their CronJob's labels.
+  const beside = await list("jobs.batch", { namespaces: [...new Set(crons.items.map(({ ref }) => ref.namespace))] });
+  const owned = Map.groupBy(beside.items, ownerOf);
+  const uids = new Set(crons.items.map(({ ref }) => ref.uid));
+  const plain = Map.groupBy(
+    labelled.items.filter((job) => !uids.has(ownerOf(job))),
+    systemKey,
+  );
+  const systemOf = (source: Live, jobs: readonly Live[]): BackupSystem => ({
+    name: systemLabelOf(source),
+    sources: [source],
+    start: uids.has(source.ref.uid) ? source.ref : null,
+    attempts: [...jobs.map(jobAttempt), ...attemptsFromStatus(source, "lastSuccessfulTime")],
+    isWhole: isFullyListed(source, labelled, uids.has(source.ref.uid) ? beside : crons),
+    isPaused: at(source.object, "spec", "suspend") === true,
+  });
+  const scheduled = new Set(crons.items.map(systemKey));
+  return {
+    systems: [
+      ...crons.items.map((cron) =>
+        systemOf(cron, [...(owned.get(cron.ref.uid) ?? []), ...(plain.get(systemKey(cron)) ?? [])]),
+      ),
+      ...[...plain].filter(([key]) => !scheduled.has(key)).map(([, jobs]) => systemOf(newestOf(jobs), jobs)),
+    ],
+    gaps: [...crons.gaps, ...labelled.gaps, ...beside.gaps],
+  };
+}
+
+const systemKey = (live: Live): string => keyOf(live, systemLabelOf(live));
+
+function ownerOf({ object }: Live): string {
+  const owner = listAt(object, "metadata", "ownerReferences").find((one) => textAt(one, "kind") === "CronJob");
+  return textAt(owner, "uid");
+}
+
+function jobAttempt(job: Live): BackupAttempt {
+  const failed = listAt(job.object, "status", "conditions").find((one) => textAt(one, "type") === "Failed");
+  return attemptOf(job, timeAt(job.object, "status", "completionTime") ?? timeAt(failed, "lastTransitionTime"));
+}

@@ -1,0 +1,71 @@
+// Types and helpers for a backed-up system, independent of the backup tool.
+import { type Json, textAt } from "../../core/json/json.ts";
+import type { KubeObject, ObjectRef } from "../../core/kube/kube.ts";
+import { completionOf } from "../completion.ts";
+import type { JobStatus } from "../job-status.ts";
+import type { Live } from "../live/live.ts";
+
+export const backupLabel = "countersign.dev/backup";
+
+/** The kinds that a backup can be started from. */
+export const sourceKinds = [
+  "cronjobs.batch",
+  "schedules.velero.io",
+  "clusters.postgresql.cnpg.io",
+  "scheduledbackups.postgresql.cnpg.io",
+];
+
+export interface BackupAttempt {
+  readonly ref: ObjectRef;
+  readonly outcome: JobStatus["kind"];
+  /** The time from which its age counts, in ms. */
+  readonly at: number;
+  readonly expiresAt?: number;
+  /** Missing where only a status tells of it. */
+  readonly object?: KubeObject;
+}
+
+export interface BackupSystem {
+  readonly name: string;
+  /** The objects that define the system. The first is shown; each annotation comes from the first that has it. */
+  readonly sources: readonly [Live, ...Live[]];
+  /** The target to pass to `backup`; null if nothing can start a backup. */
+  readonly start: ObjectRef | null;
+  readonly attempts: readonly BackupAttempt[];
+  /** Everything about the system could be read. */
+  readonly isWhole: boolean;
+  readonly isPaused: boolean;
+  /** Why the system is failing, regardless of its attempts. */
+  readonly trouble?: string;
+}
+
+export interface FoundBackups {
+  readonly systems: readonly BackupSystem[];
+  /** What could not be read, and why. */
+  readonly gaps: readonly string[];
+}
+
+export const systemLabelOf = ({ object }: Live): string => textAt(object, "metadata", "labels", backupLabel);
+
+/** A name in the object's namespace, to group by. */
+export const keyOf = ({ ref }: Live, name = ref.name): string => `${ref.namespace}/${name}`;
+
+export function timeAt(value: Json | undefined, ...path: readonly string[]): number | null {
+  const ms = Date.parse(textAt(value, ...path));
+  return Number.isNaN(ms) ? null : ms;
+}
+
+const createdAt = ({ object }: Live): number => timeAt(object, "metadata", "creationTimestamp") ?? 0;
+
+export function attemptOf(live: Live, at: number | null): BackupAttempt {
+  return { ...live, outcome: completionOf(live.ref.kind, live.object).kind, at: at ?? createdAt(live) };
+}
+
+/** Returns the newest object of a list that is not empty. */
+export const newestOf = (some: readonly Live[]): Live => some.reduce((a, b) => (createdAt(b) >= createdAt(a) ? b : a));
+
+/** Returns the last good backup that a CronJob or database records in its status. The backup's object may be gone. */
+export function attemptsFromStatus({ ref, object }: Live, field: string): readonly BackupAttempt[] {
+  const at = timeAt(object, "status", field);
+  return at === null ? [] : [{ ref, outcome: "succeeded", at }];
+}

@@ -1,0 +1,47 @@
+// Generates the RBAC objects of watches: of the account that `init` sets up, and for the changes that the bot must see.
+import type { JsonObject } from "../core/json/json.ts";
+import { type BotAccount, merged, subjectOf } from "./rbac.ts";
+import { clusterRole, clusterRoleBinding, type Rule, scopedRbacObjects } from "./rbac-objects.ts";
+import type { ReadRule } from "./rbac-own.ts";
+
+/** Only an account with this user gets rights from `countersign rbac`. Those of any other are the admin's to choose. */
+export const watchesUser = "countersign-watches";
+
+export function watchAccountObjects(
+  reads: readonly ReadRule[],
+  namespaces: readonly string[] | null,
+): readonly JsonObject[] {
+  const of = (isWide: boolean) => merged(reads.filter(({ isClusterScoped }) => isClusterScoped === isWide));
+  return scopedRbacObjects(
+    "countersign:watches",
+    { namespaces: of(false), accounts: [], cluster: of(true) },
+    { places: { namespaces, accounts: null }, subject: subjectOf({ kind: "User", name: watchesUser }) },
+  );
+}
+
+/** The other kinds that can carry the annotation are watched anyway. */
+export const annotationRules: readonly Rule[] = [
+  { apiGroups: [""], resources: ["namespaces"], verbs: ["list", "watch"] },
+  { apiGroups: ["batch"], resources: ["cronjobs"], verbs: ["list", "watch"] },
+];
+
+const listAndWatch = (group: string, resources: readonly string[]): Rule => ({
+  apiGroups: [group],
+  resources,
+  verbs: ["list", "watch"],
+});
+
+/** A change of these makes the topic `jobs` look. Without them it looks every five minutes. */
+const jobRules: readonly Rule[] = [
+  listAndWatch("batch", ["cronjobs", "jobs"]),
+  listAndWatch("sparkoperator.k8s.io", ["scheduledsparkapplications", "sparkapplications"]),
+  listAndWatch("velero.io", ["backups", "schedules"]),
+  listAndWatch("postgresql.cnpg.io", ["backups", "clusters", "scheduledbackups"]),
+];
+
+/** What the bot itself must watch for the channels. It asks for metadata only. */
+export function watchTriggerObjects(bot: BotAccount, followsAnnotations: boolean): readonly JsonObject[] {
+  const name = "countersign:watch-triggers";
+  const rules = merged([...jobRules, ...(followsAnnotations ? annotationRules : [])]);
+  return [clusterRole(name, rules), clusterRoleBinding(name, name, subjectOf(bot))];
+}

@@ -1,0 +1,28 @@
+// Reads and writes the tables that hold one JSON document for each id.
+
+import type { RowReads, RowWrites } from "../core/ports/rows.ts";
+import type { Transaction } from "./backend.ts";
+import type { Database } from "./dialect.ts";
+
+type Table = "timed_changes" | "watches" | "watch_notices" | "watch_states";
+
+export function rowReads<T>(of: { readonly database: Database }, table: Table): RowReads<T> {
+  const rows = () => of.database.selectFrom(table).select("body");
+  const read = ({ body }: { body: string }) => JSON.parse(body) as T;
+  return {
+    get: async (id) => (await rows().where("id", "=", id).execute()).map(read)[0] ?? null,
+    all: async () => (await rows().orderBy("id").execute()).map(read),
+  };
+}
+
+export function rowsIn<T extends { readonly id: string }>(transaction: Transaction, table: Table): RowWrites<T> {
+  return {
+    ...rowReads<T>(transaction, table),
+    put: async (row) =>
+      transaction.later({
+        sql: `INSERT INTO ${table} (id, body) VALUES (?, ?) ON CONFLICT (id) DO UPDATE SET body = excluded.body`,
+        params: [row.id, JSON.stringify(row)],
+      }),
+    remove: async (id) => transaction.later({ sql: `DELETE FROM ${table} WHERE id = ?`, params: [id] }),
+  };
+}

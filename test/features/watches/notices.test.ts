@@ -1,0 +1,169 @@
+// Tests that a channel gets one message for each cause, whatever a topic observes and however often.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { notice } from "../../../src/core/messages/notice.ts";
+import { dayMs, hourMs, minuteMs } from "../../../src/core/time/duration.ts";
+import { sampleEvent } from "../../store/samples.ts";
+import { open, over, startChannel, watchOf } from "./channel.ts";
+
+const names = (count: number, prefix = "app") => Array.from({ length: count }, (_, index) => `${prefix}-${index}`);
+
+test("a problem is posted with Mute, and its message turns green with the duration", async (t) => {
+  const channel = await startChannel(t);
+  await channel.see([open("checkout")]);
+  assert.match(channel.texts()[0], /checkout crashes.*"Declare".*"Mute"/);
+  await channel.pass(12 * minuteMs + 5_000);
+  await channel.see([over("checkout"), over("never-open")]);
+  assert.equal(channel.texts().length, 1);
+  assert.match(channel.texts()[0], /"icon":"ok".*Over after 12m: checkout crashes/);
+  assert.doesNotMatch(channel.texts()[0], /Mute/);
+});
+
+test("the green line does not repeat the diagnosis, which is in the present tense", async (t) => {
+  const channel = await startChannel(t);
+  const title = "shop/checkout: Container checkout ends with exit code 1: no key";
+  await channel.see([open("checkout", { title })]);
+  await channel.pass(minuteMs);
+  await channel.see([{ ...over("checkout"), title }]);
+  assert.deepEqual(
+    JSON.parse(channel.texts()[0]).parts.flatMap(({ text }) => text),
+    [
+      "Over after 1m: the problem in shop/checkout",
+      "The diagnosis was: Container checkout ends with exit code 1: no key",
+    ],
+  );
+});
+
+test("Guarantee (watches): What is observed again, also after a restart, is neither posted nor edited", async (t) => {
+  const channel = await startChannel(t);
+  const event = open("edit", { state: "over" });
+  await channel.see([open("checkout"), event], { state: { seen: 1 } });
+  await channel.see([open("checkout"), event]);
+  await channel.restart();
+  await channel.see([open("checkout", { data: { pods: 3 } }), event]);
+  assert.equal(channel.sends(), 2);
+  assert.deepEqual(channel.known().state, { seen: 1 });
+  assert.deepEqual(channel.known().notices.find(({ key }) => key === "checkout").data, { pods: 3 });
+});
+
+for (const [what, apartMs] of [
+  ["a minute", minuteMs],
+  ["an hour", hourMs],
+])
+  test(`fifteen flaps, ${what} apart, are one message with a count`, async (t) => {
+    const channel = await startChannel(t);
+    for (let flap = 0; flap < 15; flap += 1) {
+      await channel.see([open("checkout", { since: channel.now() })]);
+      await channel.pass(minuteMs);
+      await channel.see([over("checkout")]);
+      await channel.pass(apartMs);
+    }
+    assert.equal(channel.texts().length, 1);
+    assert.match(channel.texts()[0], /Over after 1m.*15 times in all\. The first began/);
+  });
+
+test("what comes back after hours is a new message, and so is, once, what comes back and lasts", async (t) => {
+  const channel = await startChannel(t);
+  const comeBack = async (afterMs: number) => {
+    await channel.see([over("checkout")]);
+    await channel.pass(afterMs);
+    await channel.see([open("checkout", { since: channel.now() })]);
+  };
+  await channel.see([open("checkout")]);
+  await comeBack(3 * hourMs);
+  assert.equal(channel.texts().length, 2);
+  await comeBack(hourMs);
+  assert.equal(channel.texts().length, 2);
+  await channel.pass(15 * minuteMs);
+  assert.match(channel.texts()[1], /continues in a newer message/);
+  await comeBack(hourMs);
+  await channel.pass(hourMs);
+  assert.equal(channel.texts().length, 3);
+});
+
+test("above the channel's limit comes one digest, which names each and follows its end", async (t) => {
+  const channel = await startChannel(t, { limit: 3 });
+  await channel.see(names(5).map((name) => open(name)));
+  await channel.restart();
+  await channel.see([open("late"), over("app-3")]);
+  assert.equal(channel.texts().length, 4);
+  assert.match(channel.texts()[3], /3 more updates, 2 open.*app-4 crashes.*late crashes.*Over: app-3 crashes/);
+  await channel.pass(10 * minuteMs);
+  await channel.see([open("later")]);
+  assert.match(channel.texts()[4], /later crashes.*Mute/);
+});
+
+test("a wave of releases leaves room for a problem", async (t) => {
+  const channel = await startChannel(t);
+  await channel.see(
+    names(50, "release").map((name) => open(name)),
+    { topic: "releases" },
+  );
+  await channel.see([open("checkout")]);
+  assert.equal(channel.texts().length, 9);
+  assert.match(channel.texts()[7], /43 more updates.*"others":3/);
+  assert.match(channel.texts()[8], /checkout crashes.*Mute/);
+});
+
+test("a muted cause is not posted again until the mute ends, and only its own channel can mute it", async (t) => {
+  const channel = await startChannel(t);
+  await channel.see([open("checkout")]);
+  const [{ id }] = channel.known().notices;
+  assert.equal((await channel.mute({ id, channelId: "C2", until: channel.now() + dayMs })).code, "no-such-target");
+  await channel.mute({ id, channelId: "C1", until: channel.now() + 7 * dayMs });
+  assert.match(channel.texts()[0], /Muted by.*Unmute/);
+  assert.doesNotMatch(channel.texts("AUDIT").join(), /checkout/);
+  await channel.see([over("checkout")]);
+  await channel.pass(3 * dayMs);
+  await channel.see([open("checkout", { since: channel.now() })]);
+  await channel.pass(hourMs);
+  assert.equal(channel.texts().length, 1);
+  assert.match(channel.texts()[0], /Muted by/);
+  await channel.pass(4 * dayMs);
+  assert.doesNotMatch(channel.texts()[0], /Muted by/);
+});
+
+test("Guarantee (watches): What a watch posts and stores has passed the redaction", async (t) => {
+  const channel = await startChannel(t);
+  const says = "cannot reach postgres://shop:hunter2secret@db/shop";
+  await channel.see([open("checkout", { title: says, message: notice("warn", [says]), data: { says } })]);
+  assert.match(channel.texts()[0], /cannot reach/);
+  assert.doesNotMatch(JSON.stringify([channel.texts(), await channel.store.watchNotices.all()]), /hunter2secret/);
+});
+
+test("an event goes to the audit channel once, however many channels watch", async (t) => {
+  const channel = await startChannel(t);
+  await channel.watch([watchOf("C1"), watchOf("C2")]);
+  const event = open("edit", { state: "over", audit: { key: "edit 1", event: sampleEvent() } });
+  await channel.see([event]);
+  await channel.see([event], { channelId: "C2" });
+  assert.deepEqual(
+    ["C1", "C2", "AUDIT"].map((one) => channel.texts(one).length),
+    [1, 1, 1],
+  );
+});
+
+test("a message says so when its watch ends, stays while that is paused, and is forgotten after two days", async (t) => {
+  const channel = await startChannel(t);
+  await channel.see([open("checkout")]);
+  await channel.watch([{ ...watchOf("C1"), isPaused: true }, watchOf("C1", "data")]);
+  assert.equal(channel.sends(), 1);
+  assert.deepEqual(channel.known().notices, []);
+  await channel.watch([watchOf("C1", "data")]);
+  assert.match(channel.texts()[0], /No longer watched: checkout crashes/);
+  await channel.pass(2 * dayMs + minuteMs);
+  assert.deepEqual(await channel.store.watchNotices.all(), []);
+});
+
+test("the end of a watch edits nothing in a channel that is shared outside", async (t) => {
+  const shared = [];
+  const channel = await startChannel(t, { shared, limit: 1 });
+  await channel.see([open("checkout"), open("search")]);
+  shared.push("C1");
+  await channel.watch([watchOf("C2")]);
+  assert.equal(channel.sends(), 2);
+  assert.deepEqual(
+    (await channel.store.watchNotices.all()).map(({ state }) => state),
+    ["unwatched", "unwatched"],
+  );
+});

@@ -1,0 +1,80 @@
+// Tests what a person gets for a phrase, and that nobody else's text is interpreted.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { pressablesOf } from "../../demo/slack/block-ids.ts";
+import { messageText, sendCommand } from "../support/chat.ts";
+import { callTool, textOf } from "../support/mcp.ts";
+import { ana } from "../support/test-env.ts";
+import { demoWithoutLimits } from "./demo.ts";
+import { outcomeOf } from "./table.ts";
+
+const testEnv = await demoWithoutLimits();
+const { slack } = testEnv;
+const say = (text) => sendCommand(testEnv, ana, text);
+
+test("a read that is understood runs, and shows its command first", async () => {
+  assert.match(await say("show me the last 3 lines of the cart logs"), /^\/ops logs cart --tail 3$/m);
+  assert.match(await say("gh run view 999"), /That was read as\s+\/ops workflow show 999/);
+});
+
+test("Guarantee (phrases): a change in other words is requested only when its one button is pressed", async () => {
+  const { how, commands } = await outcomeOf(testEnv, "please bounce cart because of a leak");
+  assert.deepEqual({ how, commands }, { how: "offered", commands: ["restart cart because a leak"] });
+  const offer = slack.ephemerals(ana).at(-1);
+  assert.doesNotMatch(await say("approvals --mine"), /Restart/);
+  const [button] = pressablesOf(offer.blocks);
+  await slack.as(ana).click(offer, button.id);
+  const card = await testEnv.card(({ text }) => /Restart .*cart/.test(text));
+  assert.match(messageText(card), /a leak/);
+});
+
+test("Guarantee (phrases): an agent's, a runbook's and a schedule's commands are never read as phrases", async () => {
+  const speaker = { url: testEnv.mcpUrl, token: testEnv.tokenFor(ana) };
+  const answer = textOf(await callTool(speaker, "propose_change", { command: "bounce payments", reason: "a leak" }));
+  assert.match(answer, /Unknown command “bounce”/);
+  assert.match(await say('schedule "bounce payments" daily at 03:00'), /Unknown command “bounce”/);
+  assert.match(await say("status paym"), /pods ready/);
+  assert.match(textOf(await callTool(speaker, "status", { target: "paym" })), /^Refused: no-such-target/);
+  // These begin with a verb, so they get as far as a person's line does before it is read again.
+  for (const command of ["restart the payments", "restart paym"]) {
+    assert.match(await say(command), /^Did you mean .*restart \S*payments/);
+    const refused = textOf(await callTool(speaker, "propose_change", { command, reason: "a leak" }));
+    assert.match(refused, /^Refused: (?:too-many-words|no-such-target)/, command);
+  }
+});
+
+test("a line with a verb and a wrong name or value keeps the refusal that names it", async () => {
+  assert.match(await say("status nowhere"), /“nowhere”/);
+  assert.match(await say("events shop --since 5x"), /“5x” is not a duration/);
+  assert.match(await say("freeze production/shp for 2h"), /“shp”/);
+});
+
+test("a command that a button could not carry as it is gets none", async () => {
+  for (const text of [
+    `restart CART because ${"so & ".repeat(420)}`,
+    "helm upgrade blog -n web --set db.password=hunter2hunter2 --wait",
+  ]) {
+    assert.doesNotMatch(await say(text), /hunter2/);
+    assert.deepEqual(pressablesOf(slack.ephemerals(ana).at(-1).blocks), []);
+  }
+});
+
+test("a question that the parser reads shows its command too", async () => {
+  assert.match(await say("is cart down?"), /^\/ops diagnose cart$/m);
+});
+
+test("a valid line with small words in its filter is not taken word for word", async () => {
+  assert.deepEqual((await outcomeOf(testEnv, "alerts for checkout")).commands, ["alerts checkout"]);
+});
+
+test("help searches, lists a family by its first word, and opens a group", async () => {
+  assert.match(await say("help access"), /\/ops grant /);
+  assert.match(await say("help memory"), /\/ops top /);
+  assert.match(await say("help deploy"), /\/ops set image /);
+  for (const asked of ["help incident", "help Incidents"]) assert.match(await say(asked), /\/ops incident resolve/);
+  assert.match(await say("help Drills"), /\/ops drill stop/);
+  assert.match(await say("spark"), /\/ops spark rerun/);
+  for (const asked of ["rollback --help", "help with rollback"]) assert.match(await say(asked), /--to REVISION/);
+  assert.match(await say("help all"), /unquarantine/);
+  assert.match(await say("help xylophone"), /No command matches “xylophone”/);
+});

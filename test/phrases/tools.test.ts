@@ -1,0 +1,45 @@
+// Tests the translation of other tools' command lines.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { verbs } from "../../src/commands/index.ts";
+import { tokenize } from "../../src/dispatch/parse/tokens.ts";
+import { translate } from "../../src/dispatch/parse/tools/translate.ts";
+
+const lines = {
+  "kubectl -n a --context eu rollout undo deploy b --to-revision=3": "rollback deploy/b -n a --cluster eu --to 3",
+  "k logs -f -l app=b --tail=5 | grep -i 'timed out'": 'logs b --tail 5 --grep "timed out"',
+  "kubectl get deploy b -oyaml": "describe deploy/b --yaml",
+  "kubectl get all -n a": "status -n a",
+  "kubectl scale sts b --replicas 2 --dry-run=client": "scale sts/b 2 --dry-run",
+  "kubectl create job once --from cronjob/b": "run cronjob/b",
+  "rollout restart deploy/b because it leaks": "restart deploy/b because it leaks",
+  "helm get values b --revision 2 -a": "helm values b 2 --all",
+  "helm upgrade b repo/chart --set x=1 --reuse-values --wait": "helm upgrade b --set x=1",
+  "argocd app sync b --revision 4f2a9c1": "sync b --to 4f2a9c1",
+  "argocd app rollback b 7": "history b",
+  "flux resume hr b -n a": "unsuspend b -n a",
+  "gh workflow run d.yml -f a=1 -r main": "workflow run d.yml a=1 --ref main",
+  "kubectl exec -it b -- sh": "help grant",
+  "kubectl rollout restart deploy b c": undefined,
+  "kubectl set image deploy/b deploy/c a=b:1": "help apply",
+  "flux suspend ks b c": undefined,
+  "helm upgrade b ./chart": "help helm upgrade",
+  "logs b --tial 5": undefined,
+  "roll b back": undefined,
+};
+
+for (const [line, command] of Object.entries(lines))
+  test(`${line} is ${command ?? "not translated"}`, () =>
+    assert.equal(translate(tokenize(line), verbs)?.command, command));
+
+test("Guarantee (phrases): a change from a line with a flag that the bot lacks is only a dry run, and says which flag", () => {
+  for (const [line, flag] of [
+    ["argocd app sync b --prune", "--prune"],
+    ["kubectl delete pod b --cascade=orphan", "--cascade"],
+    ["helm upgrade b c -f v.yaml", "-f"],
+  ]) {
+    const { command, note } = translate(tokenize(line), verbs);
+    assert.match(command, / --dry-run$/);
+    assert.ok(note.includes(flag), note);
+  }
+});

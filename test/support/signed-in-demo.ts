@@ -1,0 +1,47 @@
+// Starts the demo in this process, with all six people signed in and no limit on how fast they type.
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { mergeConfig, signInAll } from "../../demo/say/prepare.ts";
+import { freeAddresses } from "../../demo/sign-in/addresses.ts";
+import type { LocalSlack } from "../../demo/slack/local-slack.ts";
+import { startDemo } from "../../demo/start.ts";
+import { readConfig } from "../../src/cli/settings.ts";
+import type { Log } from "../../src/core/ports/log.ts";
+import { sendCommandUntilSettled } from "./chat.ts";
+import { ben } from "./test-env.ts";
+
+export interface SignedInDemo {
+  readonly slack: LocalSlack;
+  readonly pageUrl: string;
+  stop(): Promise<void>;
+}
+
+const log: Log = { debug() {}, info() {}, warn() {}, error: (text, fields) => console.error(text, fields) };
+
+export async function startSignedInDemo(): Promise<SignedInDemo> {
+  const directory = mkdtempSync(join(tmpdir(), "countersign-signed-in-"));
+  const addresses = await freeAddresses({ botPort: 0, idpPort: 0 });
+  const file = join(directory, "countersign.yaml");
+  writeFileSync(file, mergeConfig(directory, addresses, null).text, { mode: 0o600 });
+  await signInAll(readConfig(file).dataDirectory, addresses, log);
+  const demo = await startDemo({
+    directory,
+    fresh: false,
+    port: 0,
+    kubeconfig: null,
+    context: null,
+    isFast: true,
+    log,
+  });
+  await demo.slack.waitForConnections(1, 60_000);
+  await sendCommandUntilSettled(demo, ben, "status", /Still loading/);
+  return {
+    slack: demo.slack,
+    pageUrl: demo.pageUrl,
+    async stop() {
+      await demo.stop();
+      rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+    },
+  };
+}

@@ -1,0 +1,53 @@
+// Helpers for tests of `--undo-if-worse`: healthy workloads, bad images, and what was written to them.
+import { deployment } from "../../demo/cluster/seed/workload.ts";
+import type { Message } from "../../demo/slack/records.ts";
+import { numberAt, textAt } from "../../src/core/json/json.ts";
+import { lineOf } from "./incidents.ts";
+import { pause } from "./pause.ts";
+import { isWriteTo, shop } from "./scenario-steps.ts";
+import { type BotEnv, type TestEnv, writesOf } from "./test-env.ts";
+
+export const imageOf = (tag: string): string => `registry.acme.example/shop/web:${tag}`;
+
+export const imageTrouble = { [imageOf("crashes")]: "crash", [imageOf("missing")]: "missing" } as const;
+
+export const withRules = (text: string, ...rules: readonly object[]): string =>
+  text.replace("  rules:\n", `  rules:\n${rules.map((rule) => `    - ${JSON.stringify(rule)}\n`).join("")}`);
+
+/** A Deployment in shop whose two pods are ready. */
+export async function seedHealthy({ cluster }: TestEnv, name: string): Promise<void> {
+  cluster.objects.put(deployment({ namespace: "shop", name, image: imageOf("v1"), replicas: 2 }));
+  while (numberAt(cluster.objects.get(shop(name)), 0, "status", "availableReplicas") < 2) await pause();
+}
+
+export const setImage = (name: string, tag: string): string => `set image shop/${name} ${name}=${imageOf(tag)}`;
+
+/** The tags or replicas that the bot's writes set, in order. */
+export const writtenTo = ({ cluster }: TestEnv, name: string): readonly string[] =>
+  writesOf(cluster)
+    .filter((one) => one.done && isWriteTo(name)(one))
+    .flatMap(({ body }) => /web:(\w+)|"replicas":(\d+)/.exec(body)?.slice(1).filter(Boolean) ?? []);
+
+export const podsOf = ({ cluster }: TestEnv, name: string) =>
+  cluster.objects.list("Pod", "shop").filter((pod) => textAt(pod, "metadata", "name").startsWith(`${name}-`));
+
+export function crashOnePod(testEnv: TestEnv, name: string): void {
+  const crashed = { name, ready: false, restartCount: 3, state: { waiting: { reason: "CrashLoopBackOff" } } };
+  testEnv.cluster.objects.editStatus(
+    { kind: "Pod", namespace: "shop", name: podsOf(testEnv, name).at(-1)?.metadata.name ?? "" },
+    { conditions: [{ type: "Ready", status: "False" }], containerStatuses: [crashed] },
+  );
+}
+
+export async function cardSaying({ slack }: BotEnv, { channel, ts }: Message, says: RegExp): Promise<string> {
+  const line = (): string =>
+    slack
+      .messages(channel)
+      .flatMap((one) => (one.ts === ts ? lineOf(one) : []))
+      .join();
+  return slack
+    .waitUntil(() => (says.test(line()) ? line() : undefined), says.source, 60_000)
+    .catch((cause: unknown) => {
+      throw new Error(`the card says: ${line()}`, { cause });
+    });
+}
