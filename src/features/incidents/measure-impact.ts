@@ -4,11 +4,12 @@ import { isDeepStrictEqual } from "node:util";
 import type { Message } from "../../core/messages/message.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import { plotFile } from "../../core/messages/plot-file.ts";
-import { type Incident, isOngoing, serviceText } from "../../core/records/incident.ts";
+import { type Incident, isOngoing } from "../../core/records/incident.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
+import { measuredTarget } from "./model/diagnosed-targets.ts";
 import { type Judged, judgeLook, type Look } from "./model/impact/judge.ts";
 import { type MetricReading, metricCandidates, readMetric, troubledMetric } from "./model/impact/metric.ts";
 import { recoveryMessage, relapseMessage } from "./model/impact/text.ts";
@@ -53,10 +54,10 @@ async function readQuietly(handling: CommandDeps, incident: Incident, command: s
 }
 
 async function lookAt(handling: CommandDeps, incident: Incident): Promise<Look & { readonly picture?: Picture }> {
-  const { service } = incident;
+  const target = measuredTarget(incident);
   const at = handling.deps.clock.now();
   const [status, metric] = await Promise.all([
-    service?.name ? readQuietly(handling, incident, `status ${serviceText(service)}`) : null,
+    target === null ? null : readQuietly(handling, incident, `status ${target}`),
     lookAtMetric(handling, incident),
   ]);
   return { at, pods: status?.pods ?? null, ...metric };

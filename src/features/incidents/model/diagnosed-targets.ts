@@ -41,3 +41,10 @@ export function diagnosedTargets(incident: Incident): readonly string[] | null {
     ? [own]
     : [...named, own];
 }
+
+/** The target whose pods and requests show the incident's impact. A Job has none, though a Deployment may have its name. */
+export function measuredTarget(incident: Incident): string | null {
+  const kind = incidentObject(incident)?.kind;
+  if (!incident.service?.name || kind === "Job" || kind === "CronJob") return null;
+  return diagnosedTargets(incident)?.[0] ?? null;
+}

@@ -5,6 +5,7 @@ import { noRequest } from "../../../core/ids.ts";
 import type { Job } from "../../../core/ports/stored-jobs.ts";
 import type { Incident, IncidentsConfig } from "../../../core/records/incident.ts";
 import { channelOf, isOngoing, serviceText } from "../../../core/records/incident.ts";
+import { measuredTarget } from "./diagnosed-targets.ts";
 import { escalationDue, reminderDue } from "./due.ts";
 import { metricCandidates } from "./impact/metric.ts";
 import { topicOf } from "./message-parts.ts";
@@ -74,7 +75,7 @@ export const isMeasurable = (incident: Incident): boolean =>
   !incident.isDrill &&
   channelOf(incident) !== null &&
   incident.diagnosed?.key === evidenceKey(incident) &&
-  (Boolean(incident.service?.name) || metricCandidates(incident).length > 0);
+  (measuredTarget(incident) !== null || metricCandidates(incident).length > 0);
 
 /** One job for each time that the incident is open. */
 export const measureJobId = ({ id, openedAt }: Incident): string => `incident:${id}:measure:${openedAt}`;

@@ -4,7 +4,7 @@ import type { Picture } from "../../../../core/messages/picture.ts";
 import { type Incident, serviceText } from "../../../../core/records/incident.ts";
 import type { ImpactMetric } from "../../../../core/records/incident-impact.ts";
 import { plottedOf, queryToPlot } from "../alerts.ts";
-import { isOfOwnAlert } from "../diagnosed-targets.ts";
+import { isOfOwnAlert, measuredTarget } from "../diagnosed-targets.ts";
 
 export type MetricCandidate = Pick<ImpactMetric, "query" | "kind" | "alert" | "isLow"> & {
   readonly threshold?: number;
@@ -14,7 +14,8 @@ export type MetricCandidate = Pick<ImpactMetric, "query" | "kind" | "alert" | "i
 export function metricCandidates(incident: Incident): readonly MetricCandidate[] {
   const { service, diagnosed } = incident;
   const kinds = diagnosed?.metric === "latency" ? (["latency", "errors"] as const) : (["errors"] as const);
-  const named = service?.name ? kinds.map((kind) => ({ kind, query: `${kind} ${serviceText(service)}` })) : [];
+  const hasRequests = service !== null && measuredTarget(incident) !== null;
+  const named = hasRequests ? kinds.map((kind) => ({ kind, query: `${kind} ${serviceText(service)}` })) : [];
   return [...named.map((one) => ({ ...one, isLow: false })), ...alertCandidate(incident)];
 }
 
