@@ -7,6 +7,7 @@ import { approvalServiceFeature } from "../features/approval-service/index.ts";
 import { canaryFeature } from "../features/canary/index.ts";
 import { checksFeature } from "../features/checks/index.ts";
 import { deploymentsFeature } from "../features/deployments/index.ts";
+import { gitFeature } from "../features/git/index.ts";
 import { incidentsFeature } from "../features/incidents/index.ts";
 import { qualityFeature } from "../features/quality/index.ts";
 import { runbooksFeature } from "../features/runbooks/index.ts";
@@ -26,4 +27,5 @@ export const features: readonly Feature[] = [
   canaryFeature,
   upgradesFeature,
   watchesFeature,
+  gitFeature,
 ];

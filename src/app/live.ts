@@ -83,6 +83,7 @@ export function openLiveSystems(settings: LiveSystemsSettings): LiveSystems {
       pages: () => now.systems.pages(),
       marks: () => now.systems.marks(),
       tracker: () => now.systems.tracker(),
+      repositories: () => now.systems.repositories(),
       effects: { get: (key) => now.systems.effects.get(key) },
     },
     follow: () => {

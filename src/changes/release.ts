@@ -57,7 +57,7 @@ export function releaseView(change: ReleaseChange): ChangeView {
   };
 }
 
-function objectLines(change: PreviewedChange): readonly string[] {
+export function objectLines(change: PreviewedChange): readonly string[] {
   const told = objectView(change).card();
   const fields = told.kind === "lines" ? told.lines : [];
   return [`${operationLabelOf(change)} ${fullName(change.object)}`, ...fields.map((line) => `  ${line}`)];

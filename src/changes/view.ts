@@ -2,6 +2,7 @@
 
 import type { PlannedChange } from "../core/records/plan.ts";
 import type { ChangeView } from "./change-view.ts";
+import { commitView } from "./commit.ts";
 import { effectView } from "./effect.ts";
 import { objectView } from "./object.ts";
 import { releaseView } from "./release.ts";
@@ -16,6 +17,8 @@ export function changeView(change: PlannedChange): ChangeView {
       return settingView(change);
     case "release":
       return releaseView(change);
+    case "commit":
+      return commitView(change);
     case "effect":
       return effectView(change);
     case "procedure":

@@ -29,6 +29,7 @@ import type { Deps } from "./deps.ts";
 import type {
   ChangeStep,
   CommandDeps,
+  CommitStep,
   CutShort,
   ExecutionContext,
   PortsFor,
@@ -88,6 +89,7 @@ export interface Feature {
       request: Request,
       one: ChangeStep<RunbookChange>,
     ) => Promise<Stepped | CutShort>;
+    readonly commit?: (acting: ExecutionContext, request: Request, one: CommitStep) => Promise<Stepped | CutShort>;
   };
   /** Returns the effect that makes this change in an outside system, or null where the change is not this feature's. */
   readonly effect?: (deps: Deps, id: RequestId, change: EffectChange) => Effect | Refusal | null;
@@ -154,6 +156,7 @@ export type InTransition = (tx: Tx, next: Request) => Promise<Refusal | null>;
 
 export interface FeatureGoals {
   readonly procedure: Extract<Goal, { kind: "procedure" }>;
+  readonly commit: Extract<Goal, { kind: "commit" }>;
   readonly canary: Extract<Goal, { kind: "canary" }>;
   readonly access: Extract<Goal, { kind: "access" }>;
   /** A Job that validates a dataset has ended. */

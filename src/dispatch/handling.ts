@@ -7,6 +7,7 @@ import type { Clusters } from "../core/ports/clusters.ts";
 import type { Ports } from "../core/ports/index.ts";
 import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import type { AfterChange } from "../core/records/after-change.ts";
+import type { CommitChange } from "../core/records/git.ts";
 import type { Plan, PlannedChange } from "../core/records/plan.ts";
 import type { Request, StepRecord } from "../core/records/request.ts";
 import type { Refusal } from "../core/refusal.ts";
@@ -65,6 +66,11 @@ export interface ChangeStep<C extends PlannedChange> {
   readonly change: C;
   readonly holder: Holder;
   readonly known?: StepRecord | undefined;
+}
+
+export interface CommitStep extends ChangeStep<CommitChange> {
+  /** Why nothing more may be sent, or null. After a crash it also checks the approvals again. */
+  readonly maySend: (request: Request) => Promise<Refusal | null>;
 }
 
 export interface CommandDeps extends ExecutionDeps {

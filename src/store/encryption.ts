@@ -73,6 +73,7 @@ function valuesIn(change: PlannedChange): Secrets["changes"][number] {
     case "effect":
       return { input: change.input, before: change.before, ...(change.unshown && { unshown: change.unshown }) };
     case "release":
+    case "commit":
     case "setting":
     case "procedure":
       return null;

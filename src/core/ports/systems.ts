@@ -5,6 +5,7 @@ import { pipelineSystem } from "../records/ci.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ChangeMarks } from "./change-marks.ts";
 import type { Gauge } from "./gauge.ts";
+import type { GitRepository } from "./git.ts";
 import type { LogSearch } from "./log-search.ts";
 import type { Pages } from "./pages.ts";
 import type { NamedGate, Pipelines } from "./pipelines.ts";
@@ -89,6 +90,7 @@ export interface Systems {
   pages(): readonly PageServer[];
   marks(): readonly MarkServer[];
   tracker(): TrackerServer | null;
+  repositories(): readonly GitRepository[];
 }
 
 /** Where none is configured. */
@@ -101,6 +103,7 @@ export const noSystems: Systems = {
   pages: () => [],
   marks: () => [],
   tracker: () => null,
+  repositories: () => [],
 };
 
 export interface EngineServer extends Pick<SystemInstance, "name"> {

@@ -10,6 +10,7 @@ import type { PlannedAccess } from "./access.ts";
 import type { PlannedUndo } from "./auto-undo.ts";
 import type { Commit, TriggeredBy } from "./ci.ts";
 import type { PlannedDrill } from "./drill.ts";
+import { type CommitChange, committedObjects } from "./git.ts";
 import type { HaltSetting } from "./halt.ts";
 import type { ReleaseChange } from "./helm.ts";
 import type { ObjectChange, PreviewedChange, Shown } from "./object-change.ts";
@@ -59,14 +60,14 @@ export interface EffectChange {
   readonly foundBy?: string;
 }
 
-export type Change = ObjectChange | SettingChange | EffectChange | ReleaseChange | RunbookChange;
+export type Change = ObjectChange | SettingChange | EffectChange | ReleaseChange | CommitChange | RunbookChange;
 
 /** Returns the `before` and `after` that people may see. */
 export function shownOf(change: PreviewedChange): Shown {
   return change.shown ?? change;
 }
 
-export type PlannedChange = PreviewedChange | SettingChange | EffectChange | ReleaseChange | RunbookChange;
+export type PlannedChange = PreviewedChange | Exclude<Change, ObjectChange>;
 
 type OfKind<C extends Change | PlannedChange, K extends C["kind"]> = Extract<C, { readonly kind: K }>;
 
@@ -75,12 +76,16 @@ export function objectChanges<C extends Change | PlannedChange>(changes: readonl
   return changes.filter((change): change is OfKind<C, "object"> => change.kind === "object");
 }
 
-/** Returns all changed objects, including those that Helm changes without a call from the bot. */
-export function changedObjects(changes: readonly PlannedChange[]): readonly ObjectRef[] {
-  return changes
-    .flatMap((change) => (change.kind === "release" ? change.objects : objectChanges([change])))
-    .map(({ object }) => object);
+/** Returns the changes of all objects, including those that Helm or a GitOps app makes without a call from the bot. */
+export function allObjectChanges(changes: readonly PlannedChange[]): readonly PreviewedChange[] {
+  return changes.flatMap((change) => {
+    if (change.kind === "commit") return committedObjects(change);
+    return change.kind === "release" ? change.objects : objectChanges([change]);
+  });
 }
+
+export const changedObjects = (changes: readonly PlannedChange[]): readonly ObjectRef[] =>
+  allObjectChanges(changes).map(({ object }) => object);
 
 export function settingChanges(changes: readonly Change[]): readonly SettingChange[] {
   return changes.filter((change) => change.kind === "setting");
@@ -131,6 +136,8 @@ export type Goal =
   | { readonly kind: "access"; readonly object: ObjectRef; readonly subject: ClusterNames; readonly access: Access }
   /** The outside system confirms that the change at this index of the plan is as approved. */
   | { readonly kind: "effect"; readonly change: number }
+  /** The plan's commit is in its branch, the apps have synced it, and then these goals are reached. */
+  | { readonly kind: "commit"; readonly afterwards: readonly Goal[] }
   /** The run has ended well, or the schedule is stored. */
   | { readonly kind: "procedure" }
   /** The setting has the value; with `item`, whether the list has an entry of that name. */
@@ -139,7 +146,7 @@ export type Goal =
 /** The goals that a cluster verifies by watching one object. */
 export type WatchedGoal = Exclude<
   Goal,
-  { readonly kind: "setting" | "access" | "effect" | "drained" | "procedure" | "endpoints" | "canary" }
+  { readonly kind: "setting" | "access" | "effect" | "drained" | "procedure" | "endpoints" | "canary" | "commit" }
 >;
 
 /** A parsed command, as it is stored and run again. */

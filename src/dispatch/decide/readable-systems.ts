@@ -42,5 +42,6 @@ export function readableSystems(
     marks: () => [],
     tracker: () => null,
     gauges: () => [],
+    repositories: () => [],
   };
 }

@@ -10,7 +10,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { clusterConfig } from "../deps.ts";
 import { goesThroughFreezes } from "../emergencies/break-glass.ts";
 import type { ApplyOutcome, ChangeStep, CutShort, ExecutionContext } from "../handling.ts";
-import { beforeChange, executeInFeature } from "../hooks.ts";
+import { beforeChange, commitInFeature, executeInFeature } from "../hooks.ts";
 import { formatRequestAgainHint } from "../parse/command-text.ts";
 import { transition } from "../request/transition.ts";
 import { applyEffectChange } from "./apply-effect.ts";
@@ -68,6 +68,8 @@ function applyChange(
       return applyObjectChange(acting, request, { ...rest, change });
     case "setting":
       return setSetting(acting, request, { ...rest, change });
+    case "commit":
+      return commitInFeature(acting, request, { ...rest, change });
     case "procedure":
       return executeInFeature(acting, request, { ...rest, change });
     case "release":

@@ -192,6 +192,7 @@ async function watchGoal(
   }
   if (goal.kind === "effect") return watchEffect(deps, request, goal, { signal, progress });
   if (goal.kind === "procedure") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
+  if (goal.kind === "commit") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
   if (goal.kind === "canary") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
   if (goal.kind === "access") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
   const cluster = clusters.get(goal.object.cluster);

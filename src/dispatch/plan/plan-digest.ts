@@ -73,6 +73,8 @@ export function riskContent(risk: RiskFact): string {
 
 function goalContent(goal: Goal, changes: readonly PlannedChange[], identities: Identities): Json {
   if (goal.kind === "setting" || goal.kind === "procedure") return { ...goal };
+  if (goal.kind === "commit")
+    return { kind: goal.kind, afterwards: goal.afterwards.map((one) => goalContent(one, changes, identities)) };
   if (goal.kind === "effect") return effectGoalContent(goal, changes);
   const object = identityOf(goal.object, identities);
   // Leaves out the groups: they come from the IdP, and may differ at execution.

@@ -8,6 +8,7 @@ import type { AccessTarget } from "../../core/ports/access-targets.ts";
 import type { ChangeMarks } from "../../core/ports/change-marks.ts";
 import type { EffectsOf } from "../../core/ports/effects.ts";
 import type { Gauge } from "../../core/ports/gauge.ts";
+import type { GitRepository } from "../../core/ports/git.ts";
 import type { ShiftSource } from "../../core/ports/on-call.ts";
 import type { Pages } from "../../core/ports/pages.ts";
 import type { Pipelines } from "../../core/ports/pipelines.ts";
@@ -101,6 +102,8 @@ export interface SystemDefinition<Port, Settings> {
   readonly resources?: (port: Port) => Promise<readonly ResourceName[] | Refusal>;
   /** For an issue tracker, in which follow-ups become tickets. */
   readonly tracker?: (port: Port) => Tracker;
+  /** For a Git host: its configured repositories. */
+  readonly repositories?: (port: Port) => readonly Omit<GitRepository, "system" | "identity">[];
   /** For a system that grants temporary membership. */
   readonly members?: (port: Port) => AccessTarget;
   /** Loads the system's fake, for the demo and the tests. */
@@ -139,6 +142,7 @@ export interface AnySystem {
   engine?(port: unknown): QueryEngine;
   resources?(port: unknown): Promise<readonly ResourceName[] | Refusal>;
   tracker?(port: unknown): Tracker;
+  repositories?(port: unknown): readonly Omit<GitRepository, "system" | "identity">[];
   members?(port: unknown): AccessTarget;
   fakeSystem(): Promise<FakeSystem<unknown>>;
 }

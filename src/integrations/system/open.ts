@@ -8,6 +8,7 @@ import type { ChangeMarks } from "../../core/ports/change-marks.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { EffectSystem, Effects } from "../../core/ports/effects.ts";
 import type { Gauge } from "../../core/ports/gauge.ts";
+import type { GitRepository } from "../../core/ports/git.ts";
 import type { ShiftSource } from "../../core/ports/on-call.ts";
 import type { Pages } from "../../core/ports/pages.ts";
 import type { Signals } from "../../core/ports/signals.ts";
@@ -42,6 +43,7 @@ export interface OpenedInstance extends SystemInstance {
   readonly pages: Pages | null;
   readonly marks: ChangeMarks | null;
   readonly tracker: Tracker | null;
+  readonly repositories: readonly GitRepository[];
   /** Present if the client holds a connection. */
   readonly close?: () => Promise<void>;
 }
@@ -73,6 +75,7 @@ export function openSystems(
     pages: () => all.flatMap((one) => (one.pages === null ? [] : [{ ...one, pages: one.pages }])),
     marks: () => all.flatMap((one) => (one.marks === null ? [] : [{ ...one, marks: one.marks }])),
     tracker: () => all.flatMap((one) => (one.tracker === null ? [] : [{ ...one, tracker: one.tracker }]))[0] ?? null,
+    repositories: () => all.flatMap((one) => one.repositories),
     logs: () => all.flatMap((one) => (one.logs === null ? [] : [{ ...one, logs: one.logs }])),
     traces: () => all.flatMap((one) => (one.traces === null ? [] : [{ ...one, traces: one.traces }])),
     gauges: () => all.flatMap((one) => (one.gauge === null ? [] : [{ ...one, gauge: one.gauge }])),
@@ -98,6 +101,7 @@ export function openInstance(
   const { port, ...closing } = portOf(system, configured, { named, openBroker });
   const { clusterScope = { ...emptyScope, clusters, known: clusters } } = configured;
   const portIn = (cluster: string | null) => system.inView?.(port, viewOf(clusterScope, cluster)) ?? port;
+  const key = name === system.name ? name : `${system.name}/${name}`;
   return {
     system: system.name,
     name,
@@ -107,7 +111,7 @@ export function openInstance(
     port,
     ...closing,
     clusterScope,
-    key: name === system.name ? name : `${system.name}/${name}`,
+    key,
     effects: system.effects === undefined ? null : { ...system.effects(port), identity: url, clusters },
     examine: () => system.examine(port),
     isExamined: system.isExamined?.(port) ?? true,
@@ -121,6 +125,7 @@ export function openInstance(
     ...(system.engine && { engine: system.engine(port) }),
     ...(system.resources && { resources: async () => (await system.resources?.(port)) ?? [] }),
     tracker: system.tracker?.(port) ?? null,
+    repositories: (system.repositories?.(port) ?? []).map((one) => ({ ...one, system: key, identity: url })),
   };
 }
 

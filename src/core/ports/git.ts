@@ -1,0 +1,122 @@
+// The port to a configured Git repository on GitHub, GitLab, Gitea or Forgejo. It never forces a push or bypasses a protection.
+
+import type { Delivery } from "../records/git.ts";
+import type { Refusal } from "../refusal.ts";
+
+/** Where the configuration says that one value of one workload is written. */
+export interface ConfiguredPlace {
+  /** `CLUSTER:NAMESPACE/NAME` */
+  readonly workload: string;
+  readonly value: "image" | "replicas";
+  /** null: any container. */
+  readonly container: string | null;
+  readonly file: string;
+  /** The dotted path of the scalar in the file. null: it is searched in that file. */
+  readonly path: string | null;
+}
+
+export interface RepositorySettings {
+  /** `OWNER/NAME`, as the host names it. */
+  readonly name: string;
+  readonly delivery: Delivery;
+  /** The branches to which the bot may commit. Empty: those that the apps follow. */
+  readonly branches: readonly string[];
+  /** How long a pull request may wait for checks and reviews. */
+  readonly mergeWithinMs: number;
+  /** Beginnings of the addresses from which a render may load bases and charts. */
+  readonly allowedRemotes: readonly string[];
+  readonly places: readonly ConfiguredPlace[];
+}
+
+export interface BranchHead {
+  readonly branch: string;
+  readonly commit: string;
+}
+
+export interface CommitInfo {
+  readonly id: string;
+  readonly parents: readonly string[];
+  /** Untrusted text. */
+  readonly message: string;
+  readonly author: string;
+}
+
+export interface NewCommit {
+  /** The branch that gets the commit. With `isNewBranch` it is created at `parent`, and must not exist. */
+  readonly branch: string;
+  readonly isNewBranch: boolean;
+  /** The commit on which `before` was read. */
+  readonly parent: string;
+  readonly message: string;
+  /** The host refuses the commit if a file is not `before` any more. */
+  readonly files: readonly { readonly path: string; readonly before: string; readonly after: string }[];
+}
+
+export type HostAnswer<T> =
+  | { readonly kind: "done"; readonly value: T }
+  /** Surely not done, because the branch, a file or the pull request's head is not as expected. */
+  | { readonly kind: "moved"; readonly says: string }
+  /** Surely not done, for another reason, such as a protected branch. */
+  | { readonly kind: "refused"; readonly refusal: Refusal }
+  /** It may or may not have happened. */
+  | { readonly kind: "unknown"; readonly says: string };
+
+export interface PullRequest {
+  readonly number: number;
+  readonly url: string;
+  readonly state: "open" | "merged" | "closed";
+  readonly head: string;
+  /** The branch into which it merges. People can change it. */
+  readonly base: string;
+  /** The commit in `base`, once it is merged. */
+  readonly mergedAs: string | null;
+  /** Of an open one. `checks` and `review` wait; `failed` checks and a `conflict` do not end by themselves. */
+  readonly blockedBy: "checks" | "review" | "failed" | "conflict" | null;
+  /** Names the checks or the rule. */
+  readonly says: string;
+}
+
+export interface NewPullRequest {
+  readonly branch: string;
+  readonly base: string;
+  readonly title: string;
+  readonly body: string;
+}
+
+export interface GitRepository {
+  /** The key of its server: `gitea`, `gitea/internal`. */
+  readonly system: string;
+  /** The server's address. An approval holds only for this one. */
+  readonly identity: string;
+  readonly settings: RepositorySettings;
+  /** Whether an app's `repoURL` means this repository, in any spelling: HTTPS, SSH, `.git`, a configured alias. */
+  matches(url: string): boolean;
+  commitUrl(commit: string): string;
+
+  /** `""` and `HEAD` mean the default branch. null: there is no such branch, as for a tag or a commit. */
+  head(branch: string): Promise<BranchHead | null | Refusal>;
+  /** Gives `use` a folder with the commit's files, which it must not change. The cache keeps the folder meanwhile. */
+  withTree<T>(commit: string, use: (directory: string) => Promise<T>): Promise<T | Refusal>;
+  /** null: there is no such file. Refuses one that is not UTF-8. A byte order mark and the line ends stay. */
+  readFile(commit: string, path: string): Promise<string | null | Refusal>;
+  /** The commits that `to` has and `from` has not, newest first. Empty if `from` contains `to`. */
+  commitsBetween(from: string, to: string): Promise<CommitList | Refusal>;
+
+  /** Where the host can't bind the parent, a push at the last moment shows in the answer's `parents`. */
+  commit(commit: NewCommit, deadlineMs: number): Promise<HostAnswer<CommitInfo>>;
+  /** Only for branches that the bot has created. A branch that is gone counts as done. */
+  deleteBranch(branch: string): Promise<HostAnswer<null>>;
+  openPullRequest(pullRequest: NewPullRequest, deadlineMs: number): Promise<HostAnswer<PullRequest>>;
+  /** The newest pull request from this branch of this repository, in any state, also after the branch was deleted. */
+  findPullRequest(branch: string): Promise<PullRequest | null | Refusal>;
+  pullRequest(number: number): Promise<PullRequest | Refusal>;
+  /** Merges now, and only while the pull request's head is `head`. Gives the commit in the base branch. */
+  merge(number: number, head: string, deadlineMs: number): Promise<HostAnswer<string>>;
+  closePullRequest(number: number): Promise<HostAnswer<null>>;
+}
+
+export interface CommitList {
+  readonly commits: readonly CommitInfo[];
+  /** false: there are more than the host lists. */
+  readonly isComplete: boolean;
+}

@@ -1,0 +1,43 @@
+// The port that renders an app of Argo CD or Flux from a repository's files, as the app's controller would.
+
+import type { KubeObject } from "../kube/kube.ts";
+import type { Refusal } from "../refusal.ts";
+
+export interface RenderedApp {
+  /** An Application, a Kustomization or a HelmRelease. */
+  readonly object: KubeObject;
+  /** What a Flux app refers to: its source, and the ConfigMaps of its values and variables. */
+  readonly related: readonly KubeObject[];
+}
+
+/** The files of one commit of a configured repository. */
+export interface Tree {
+  readonly directory: string;
+  /** Whether a source's address and revision mean this tree. */
+  readonly matches: (url: string, revision: string) => boolean;
+  readonly allowedRemotes: readonly string[];
+}
+
+export interface RenderJob {
+  readonly app: RenderedApp;
+  /** The first is the one that gets the commit. The others serve the app's further sources. */
+  readonly trees: readonly [Tree, ...Tree[]];
+  /** Texts that replace files of the first tree, by their paths. The tree itself stays as it is. */
+  readonly edited?: ReadonlyMap<string, string>;
+  /** Charts can ask for these. */
+  readonly cluster: { readonly name: string; readonly version: string; readonly apiVersions: readonly string[] };
+}
+
+/** A file or a folder of the first tree that a render reads. */
+export interface RenderInput {
+  readonly path: string;
+  /** `folder`: every file in it counts, also a new one. `defaults`: a chart's own values.yaml. */
+  readonly role: "manifest" | "kustomization" | "patch" | "values" | "defaults" | "folder" | "other";
+}
+
+export interface Renderer {
+  /** Runs no program. The narrowest comes first: the app's own overlay before a base, a later values file before an earlier one. */
+  inputs(job: RenderJob): Promise<readonly RenderInput[] | Refusal>;
+  /** The objects as the files give them, with the namespace that the app would give them. They may hold secrets. */
+  render(job: RenderJob): Promise<readonly KubeObject[] | Refusal>;
+}

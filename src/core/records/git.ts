@@ -1,0 +1,75 @@
+// Types for a change that is made by a commit, with the objects that the apps will change for it.
+
+import type { ObjectRef } from "../kube/kube.ts";
+import type { PreviewedChange } from "./object-change.ts";
+
+export type Delivery = "commit" | "pullRequest";
+
+/** Replaces `length` UTF-16 code units of the text before, from `offset`. */
+export interface Splice {
+  readonly offset: number;
+  readonly length: number;
+  readonly text: string;
+}
+
+/** A file may hold secrets, so a plan keeps the edit and not the content. */
+export interface FileChange {
+  readonly path: string;
+  /** The SHA-256 of the content, in hex. */
+  readonly before: string;
+  readonly after: string;
+  /** In order, without overlaps. */
+  readonly splices: readonly Splice[];
+  /** The changed lines for people, each with `-` or `+`, redacted. */
+  readonly diff: readonly string[];
+}
+
+export interface CommittedApp {
+  readonly app: ObjectRef;
+  /** The app does not sync by itself, so the bot syncs it to the commit. */
+  readonly isSyncedByBot: boolean;
+  /** A hash of all that the app renders with the commit. */
+  readonly fingerprint: string;
+}
+
+export interface WaitingCommit {
+  readonly id: string;
+  /** Its subject and author, in one redacted line. */
+  readonly says: string;
+}
+
+export interface CommitChange {
+  readonly kind: "commit";
+  /** The key and the address of the server. */
+  readonly system: string;
+  readonly identity: string;
+  readonly repository: string;
+  readonly branch: string;
+  readonly delivery: Delivery;
+  /** The branch's head when the plan was made. It is outside the digest, so unrelated commits void no approval. */
+  readonly base: string;
+  readonly files: readonly FileChange[];
+  /** The apps whose objects change, in the order in which they must sync: a parent before its child. */
+  readonly apps: readonly CommittedApp[];
+  /** What the commit changes, as the server's dry runs give it. The apps make the calls. The typed workload comes first. */
+  readonly objects: readonly PreviewedChange[];
+  /** What the bot's sync deploys besides, because it waits in the branch. */
+  readonly waiting: { readonly commits: readonly WaitingCommit[]; readonly objects: readonly PreviewedChange[] };
+}
+
+export function commitIn(changes: readonly { readonly kind: string }[]): CommitChange | undefined {
+  return changes.find((change): change is CommitChange => change.kind === "commit");
+}
+
+/** All objects that change once the commit is synced. */
+export const committedObjects = ({ objects, waiting }: CommitChange): readonly PreviewedChange[] => [
+  ...objects,
+  ...waiting.objects,
+];
+
+export function applySplices(text: string, splices: readonly Splice[]): string {
+  return splices.reduceRight(
+    (now, one) => now.slice(0, one.offset) + one.text + now.slice(one.offset + one.length),
+    text,
+  );
+}
