@@ -23,7 +23,9 @@ export interface DemoSystems {
 /** One log system and one trace system are enough: with several, people would have to say which one they mean. */
 const isFirst = (one: ListedSystem, port: "logs" | "traces"): boolean =>
   one[port] === undefined || one === systems.find((other) => other[port] !== undefined);
-const shown = systems.filter((one) => one.configured === undefined && isFirst(one, "logs") && isFirst(one, "traces"));
+const shown = systems.filter(
+  (one) => one.configured === undefined && !("repositories" in one) && isFirst(one, "logs") && isFirst(one, "traces"),
+);
 const variableOf = ({ name }: ListedSystem): string => `${name.toUpperCase().replaceAll("-", "_")}_PORT`;
 
 const natsUrl = ({ name }: ListedSystem): string => `nats://${name}.invalid`;
@@ -104,9 +106,9 @@ async function serve(
     const since = trouble();
     const told: FakeSystem["answer"] = (call) =>
       answer({ ...call, nowMs: now(), ...(since !== undefined && { trouble: since }) });
-    void answered(request, told).then(({ status, headers, body, text = JSON.stringify(body ?? null) }) => {
+    void answered(request, told).then(({ status, headers, body, bytes, text = JSON.stringify(body ?? null) }) => {
       response.writeHead(status, { "content-type": "application/json", ...headers });
-      response.end(text);
+      response.end(bytes ?? text);
     });
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));

@@ -5,6 +5,7 @@ import { alertmanager } from "./alertmanager/index.ts";
 import { dataos, dataosResources } from "./dataos/index.ts";
 import { elasticsearch } from "./elasticsearch/index.ts";
 import { endpoints } from "./endpoints/index.ts";
+import { gitea } from "./gitea/index.ts";
 import { github } from "./github/index.ts";
 import { githubActions } from "./github-actions/index.ts";
 import { githubIssues } from "./github-issues/index.ts";
@@ -50,6 +51,7 @@ export const systems: readonly ListedSystem[] = [
   dataosResources,
   operators,
   helmRepositories,
+  gitea,
 ];
 
 /** The configuration sections of systems that are not configured elsewhere, and of the systems that call the bot. */

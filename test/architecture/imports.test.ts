@@ -88,7 +88,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   "@nats-io/": ["src/integrations/nats", "bench", "test"],
   "openid-client": ["src/integrations/oidc"],
   "oidc-provider": ["test"],
-  "@zip.js/": ["src/audit/evidence/zip.ts"],
+  "@zip.js/": ["src/audit/evidence/zip.ts", "src/integrations/system/git/archive.ts"],
   croner: ["src/core/cron"],
   echarts: ["src/integrations/pictures", "bench"],
   "@resvg/": ["src/integrations/pictures"],

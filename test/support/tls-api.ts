@@ -17,6 +17,7 @@ export interface ApiAnswer {
   readonly body?: unknown;
   /** Sent as it is, in place of the body. */
   readonly text?: string;
+  readonly bytes?: Uint8Array;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
@@ -54,9 +55,15 @@ export async function startTlsApi(
     const index = troubles.findIndex(({ method }) => method === call.method);
     const [found] = index < 0 ? [] : troubles.splice(index, 1);
     if (found?.trouble === "cut-before") return void request.socket.destroy();
-    const { status, body, text: plain, headers } = typeof found?.trouble === "object" ? found.trouble : answer(call);
+    const {
+      status,
+      body,
+      text: plain,
+      bytes,
+      headers,
+    } = typeof found?.trouble === "object" ? found.trouble : answer(call);
     if (found?.trouble === "cut-after") return void request.socket.destroy();
-    const text = plain ?? (body === undefined ? "" : JSON.stringify(body));
+    const text = bytes ?? plain ?? (body === undefined ? "" : JSON.stringify(body));
     const isCut = found?.trouble === "cut-within";
     response.writeHead(status, {
       "content-type": "application/json",

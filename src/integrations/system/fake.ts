@@ -29,6 +29,8 @@ export interface FakeSystemAnswer {
   readonly body?: unknown;
   /** Sent unchanged, instead of `body`. */
   readonly text?: string;
+  /** A file, instead of `body`. */
+  readonly bytes?: Uint8Array;
 }
 
 export interface FakeSystem<Settings = undefined> {

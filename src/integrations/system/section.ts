@@ -49,7 +49,7 @@ const natsServer = s.object("One NATS server.", ["url"], {
 
 type Sectioned = Pick<
   AnySystem,
-  "name" | "title" | "settings" | "effects" | "logs" | "traces" | "gauge" | "signals" | "pages"
+  "name" | "title" | "settings" | "effects" | "logs" | "traces" | "gauge" | "signals" | "pages" | "repositories"
 >;
 
 const withLabel = s.object("One server.", ["url"], { ...overHttp, ...clusterLabelKeys });
@@ -81,7 +81,7 @@ export function sectionOf(system: Sectioned): s.Section {
   return {
     name: key,
     setting: servers,
-    needsApprovalToChange: effects !== undefined,
+    needsApprovalToChange: effects !== undefined || system.repositories !== undefined,
     needsApprovalWith: (written) => listAt(written).some((one) => at(one, "auth") !== undefined),
   };
 }

@@ -1,0 +1,79 @@
+// Reads and commits to a repository of Gitea or Forgejo. Source: /api/swagger of Gitea 1.25.
+
+import { at, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { CommitInfo, HostAnswer } from "../../core/ports/git.ts";
+import { commitOf, entryIn, ifValid } from "../system/git/answers.ts";
+import { Calls, type Connection, inPath } from "../system/git/calls.ts";
+import type { CheckedCommit, Host, TreeEntry } from "../system/git/host.ts";
+import { pullRequests } from "./pull-requests.ts";
+
+const maxCommitPages = 5;
+
+export function giteaHost(connection: Connection): Host {
+  const { api, name } = connection;
+  const calls = new Calls(connection, `/api/v1/repos/${name}`, { limit: "50" });
+  const list: Host["list"] = (_commit, folder) => entriesOf(calls, folder);
+  return {
+    ...pullRequests(calls, list),
+    calls,
+    list,
+    web: api.base.href,
+    commitPath: "/commit/",
+    async checkWritable() {
+      const found = await calls.read("");
+      const isWritable = at(found, "permissions", "push") === true && !at(found, "archived") && !at(found, "mirror");
+      return isWritable ? null : api.says(`the bot can't write to ${name}`);
+    },
+    async branchHead(branch) {
+      const found = await calls.find(`/branches/${inPath(branch)}`);
+      return found === null ? null : textAt(found, "commit", "id");
+    },
+    blob: (id) => calls.base64(`/git/blobs/${id}`),
+    archive: (commit) => calls.download(`/archive/${commit}.zip`),
+    async commitsBetween(from, to) {
+      const query = { sha: to, not: from, stat: "false", files: "false", verification: "false" };
+      const commits = (await calls.all("/commits", { query, maxPages: maxCommitPages })).map(commitOf);
+      const further = { ...query, limit: "1", page: String(commits.length + 1) };
+      return {
+        commits,
+        isComplete: commits.length === 0 || listAt(await calls.read("/commits", further)).length === 0,
+      };
+    },
+    async needsPullRequest(branch) {
+      const found = await calls.find(`/branches/${inPath(branch)}`);
+      const hasRules = numberAt(found, 0, "required_approvals") > 0 || at(found, "enable_status_check") === true;
+      return at(found, "protected") === true && (hasRules || at(found, "user_can_push") !== true);
+    },
+    commit: (wanted) => commit(calls, wanted),
+    deleteBranch: (branch) => calls.write({ method: "DELETE", path: `/branches/${inPath(branch)}`, value: () => true }),
+  };
+}
+
+async function entriesOf(calls: Calls, folder: TreeEntry): Promise<readonly TreeEntry[]> {
+  const entries: TreeEntry[] = [];
+  for (let page = 1; page <= 100; page += 1) {
+    const found = await calls.read(`/git/trees/${folder.id}`, { page: String(page) });
+    entries.push(...listAt(found, "tree").map((one) => entryIn(folder, one)));
+    if (entries.length === numberAt(found, -1, "total_count")) return entries;
+    if (listAt(found, "tree").length === 0) break;
+  }
+  throw calls.notUnderstood();
+}
+
+/** Gitea starts `new_branch` only at another branch's head, so the branch is created first. */
+async function commit(calls: Calls, wanted: CheckedCommit): Promise<HostAnswer<CommitInfo>> {
+  const { branch, parent, message } = wanted;
+  if (wanted.isNewBranch) {
+    const body = { new_branch_name: branch, old_ref_name: parent };
+    const created = await calls.write({ method: "POST", path: "/branches", body, moved: /^409/, value: () => true });
+    if (created.kind !== "done") return created;
+  }
+  const files = wanted.files.map(({ path, id, base64 }) => ({ operation: "update", path, sha: id, content: base64 }));
+  return calls.write({
+    method: "POST",
+    path: "/contents",
+    body: { branch, message, files },
+    moved: /^409|^422 .*(does not match|does not exist)/,
+    value: (body) => ifValid(commitOf(at(body, "commit"))),
+  });
+}

@@ -1,0 +1,42 @@
+// Reads the answers that several hosts give in the same form.
+
+import { type Json, listAt, textAt } from "../../../core/json/json.ts";
+import type { CommitInfo } from "../../../core/ports/git.ts";
+import { type Block, isObjectId, type TreeEntry } from "./host.ts";
+
+/** A commit of GitHub or Gitea, from a list or from the Git database. */
+export function commitOf(commit: Json | undefined): CommitInfo {
+  return {
+    id: textAt(commit, "sha"),
+    parents: listAt(commit, "parents").map((one) => textAt(one, "sha")),
+    message: textAt(commit, "commit", "message") || textAt(commit, "message"),
+    author: textAt(commit, "commit", "author", "name") || textAt(commit, "author", "name"),
+  };
+}
+
+export const ifValid = (commit: CommitInfo): CommitInfo | null => (isObjectId(commit.id) ? commit : null);
+
+export function entryIn(folder: TreeEntry, entry: Json): TreeEntry {
+  const name = textAt(entry, "name") || textAt(entry, "path");
+  return {
+    path: folder.path === "" ? name : `${folder.path}/${name}`,
+    mode: textAt(entry, "mode").padStart(6, "0"),
+    id: textAt(entry, "sha") || textAt(entry, "id"),
+  };
+}
+
+export interface CheckResult {
+  readonly name: string;
+  readonly state: "passed" | "pending" | "failed";
+}
+
+export const unblocked: Block = { blockedBy: null, says: "" };
+
+/** Every reported check counts, required or not. `missing` are required checks that have not been reported. */
+export function blockOfChecks(checks: readonly CheckResult[], missing: readonly string[]): Block | null {
+  const named = (state: CheckResult["state"]) => checks.filter((one) => one.state === state).map(({ name }) => name);
+  const listed = (names: readonly string[]) => [...new Set(names)].slice(0, 10).join(", ").slice(0, 300);
+  const [failed, waiting] = [named("failed"), [...named("pending"), ...missing]];
+  if (failed.length > 0) return { blockedBy: "failed", says: `checks failed: ${listed(failed)}` };
+  return waiting.length > 0 ? { blockedBy: "checks", says: `checks have not finished: ${listed(waiting)}` } : null;
+}

@@ -1,0 +1,176 @@
+// Makes the calls about one repository. A failed read is thrown as `Refused`, and `caught` makes it a value again.
+
+import { type Json, listAt, textAt } from "../../../core/json/json.ts";
+import type { HostAnswer } from "../../../core/ports/git.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { JsonAnswer, JsonApi, JsonRequest } from "../../https/json.ts";
+
+export class Refused extends Error {
+  readonly refusal: Refusal;
+
+  constructor(refusal: Refusal) {
+    super(refusal.message);
+    this.refusal = refusal;
+  }
+}
+
+export async function caught<T>(work: () => Promise<T>): Promise<T | Refusal> {
+  try {
+    return await work();
+  } catch (error) {
+    if (error instanceof Refused) return error.refusal;
+    throw error;
+  }
+}
+
+export interface Credential {
+  client(): Promise<JsonApi | Refusal>;
+  /** Call this when the host refuses the token: the next call gets a new one. */
+  forget?(): void;
+}
+
+export interface Connection {
+  readonly api: JsonApi;
+  readonly credential: Credential;
+  /** The repository. */
+  readonly name: string;
+  /** The deadline of all calls. */
+  readonly signal?: AbortSignal;
+}
+
+type Query = Readonly<Record<string, string>>;
+
+export interface Paging {
+  /** The list's key in the answer. Default: the answer is the list. */
+  readonly key?: string;
+  readonly query?: Query;
+  readonly maxPages?: number;
+}
+
+interface Write<T> extends Pick<JsonRequest, "method" | "path" | "body"> {
+  /** Matches "STATUS MESSAGE" where the host means that something is not as the caller expected. */
+  readonly moved?: RegExp;
+  /** null: the answer does not show that it was done. */
+  readonly value: (body: Json) => T | null;
+}
+
+/** A comparison comes with its diffs, and a blob as Base64. */
+const maxBytes = 16_000_000;
+const maxArchiveBytes = 100_000_000;
+const archiveTimeoutMs = 120_000;
+
+export class Calls {
+  readonly api: JsonApi;
+  readonly name: string;
+  readonly #connection: Connection;
+  readonly #home: string;
+  readonly #pageSize: Query;
+
+  /** `home` is the repository's path in the API. `pageSize` is the query that asks for full pages. */
+  constructor(connection: Connection, home: string, pageSize: Query = { per_page: "100" }) {
+    this.api = connection.api;
+    this.name = connection.name;
+    this.#connection = connection;
+    this.#home = home;
+    this.#pageSize = pageSize;
+  }
+
+  async send(ask: JsonRequest): Promise<JsonAnswer> {
+    const { credential, signal } = this.#connection;
+    const client = await this.#client();
+    const answer = await client.send({ ...ask, path: this.#home + ask.path, maxBytes, ...(signal && { signal }) });
+    if (answer.status === 401) credential.forget?.();
+    if (answer.kind !== "refused" || answer.status !== 403 || !answer.says) return answer;
+    // GitHub's hourly limit is a 403 without Retry-After.
+    if (/rate limit/i.test(answer.says)) return { ...answer, refusal: this.api.unreachable("it is asked too often") };
+    return { ...answer, refusal: this.api.says(`${answer.why} (${answer.says})`) };
+  }
+
+  /** null for 404, and for the further statuses `absent`. */
+  async find(path: string, query: Query = {}, absent: readonly number[] = []): Promise<Json | null> {
+    const answer = await this.send({ method: "GET", path, query });
+    if ([404, ...absent].includes(answer.status ?? 0)) return null;
+    if (answer.kind === "refused") throw new Refused(answer.refusal);
+    if (answer.kind === "unknown" || answer.body === null) throw this.notUnderstood();
+    return answer.body;
+  }
+
+  async read(path: string, query: Query = {}): Promise<Json> {
+    const found = await this.find(path, query);
+    if (found === null) throw this.#missing(path);
+    return found;
+  }
+
+  /** Yields the items of all pages. A list that is longer is refused, unless `maxPages` cuts it. */
+  async *each(path: string, { key, query, maxPages }: Paging = {}): AsyncGenerator<Json> {
+    for (let page = 1; page <= (maxPages ?? 100); page += 1) {
+      const found = await this.read(path, { ...query, ...this.#pageSize, page: String(page) });
+      const items = key === undefined ? listAt(found) : listAt(found, key);
+      yield* items;
+      // Gitea's admin can lower the size of a page, so only an empty one is surely the last.
+      if (items.length < Number(this.#pageSize.per_page ?? 1)) return;
+    }
+    if (maxPages === undefined) throw new Refused(this.api.says(`${path} of ${this.name} is too long to read`));
+  }
+
+  async all(path: string, paging?: Paging): Promise<readonly Json[]> {
+    const all: Json[] = [];
+    for await (const one of this.each(path, paging)) all.push(one);
+    return all;
+  }
+
+  async base64(path: string): Promise<Buffer> {
+    return Buffer.from(textAt(await this.read(path), "content"), "base64");
+  }
+
+  /** One redirect is followed. Only the configured server gets the credential. */
+  async download(path: string): Promise<Buffer> {
+    const client = await this.#client();
+    const limits = { maxBytes: maxArchiveBytes, timeoutMs: archiveTimeoutMs };
+    const url = new URL(`${client.base.href.replace(/\/+$/, "")}${this.#home}${path}`);
+    let got = await client.file(url, limits);
+    const next = isRefusal(got) || got.location === null ? null : URL.parse(got.location, url.href);
+    if (next !== null && [url.protocol, "https:"].includes(next.protocol))
+      got = await client.file(next, { ...limits, as: next.origin === url.origin ? "bot" : "nobody" });
+    if (isRefusal(got)) throw new Refused(got);
+    if (got.status === 404) throw this.#missing(path);
+    if (got.status !== 200) throw new Refused(got.refusal ?? this.api.says(`it answered ${got.status}`));
+    return got.bytes;
+  }
+
+  /** Sent once. */
+  async write<T>({ moved, value, ...ask }: Write<T>): Promise<HostAnswer<T>> {
+    const answer = await this.send(ask);
+    const unknown = (why: string) => ({ kind: "unknown", says: `${this.api.system}: ${why}` }) as const;
+    if (answer.kind === "unknown") return { kind: "unknown", says: answer.says };
+    if (answer.kind === "answer") {
+      if (answer.status === 404) return { kind: "refused", refusal: this.#missing(ask.path).refusal };
+      const made = value(answer.body);
+      return made === null ? unknown("its answer is not understood") : { kind: "done", value: made };
+    }
+    // GitLab answers 400 when its storage timed out, which may have done the work.
+    if (/deadline exceeded/i.test(answer.says ?? "")) return unknown("it timed out");
+    return moved?.test(`${answer.status} ${answer.says}`)
+      ? { kind: "moved", says: answer.says || answer.why }
+      : { kind: "refused", refusal: answer.refusal };
+  }
+
+  notUnderstood(): Refused {
+    return new Refused(this.api.unreachable("its answer is not understood"));
+  }
+
+  #missing(path: string): Refused {
+    const what = path === "" ? `repository ${this.name}` : `${path.slice(1)} in ${this.name}`;
+    const hint = "Ask whoever runs it whether that exists, and whether the bot's credential may see it.";
+    return new Refused(refuse("no-such-target", `${this.api.system} shows no ${what}.`, hint));
+  }
+
+  async #client(): Promise<JsonApi> {
+    const client = await this.#connection.credential.client();
+    if (isRefusal(client)) throw new Refused(client);
+    return client;
+  }
+}
+
+/** Encodes a branch or a file for a path in which its slashes stay. */
+export const inPath = (name: string): string => name.split("/").map(encodeURIComponent).join("/");

@@ -1,0 +1,36 @@
+// Compares the spellings of a repository's address: HTTPS, SSH, scp's, with or without `.git`.
+
+interface Address {
+  readonly host: string;
+  /** null for SSH, whose port says nothing about the web server's. */
+  readonly port: string | null;
+  readonly path: string;
+}
+
+/** The hosts that offer SSH on port 443. */
+const sshHosts = new Map([
+  ["ssh.github.com", "github.com"],
+  ["altssh.gitlab.com", "gitlab.com"],
+]);
+
+/** All three hosts ignore the case of a repository's name. */
+function addressOf(written: string): Address | null {
+  const text = written.trim().toLowerCase();
+  const url = URL.parse(text.includes("://") ? text : `ssh://${text.replace(/:\/?/, "/")}`);
+  if (url === null || !["https:", "http:", "ssh:"].includes(url.protocol) || url.search + url.hash !== "") return null;
+  return {
+    host: sshHosts.get(url.hostname) ?? url.hostname,
+    port: url.protocol === "ssh:" ? null : url.port,
+    path: url.pathname.replace(/(\.git)?\/*$/, ""),
+  };
+}
+
+export function isSameUrl(one: string, other: string): boolean {
+  const [a, b] = [addressOf(one), addressOf(other)];
+  return a !== null && b !== null && a.host === b.host && a.path === b.path && a.port === b.port;
+}
+
+/** `web` is the address of the host's pages. Its path, if it has one, is no part of an SSH address. */
+export function cloneUrls(web: string, name: string): readonly string[] {
+  return [`${web.replace(/\/+$/, "")}/${name}`, `ssh://${URL.parse(web)?.hostname}/${name}`];
+}

@@ -1,0 +1,109 @@
+// Lists exactly the files of a commit. An archive alone does not: `export-ignore`, `export-subst`, `eol` and LFS change it.
+
+import { setImmediate } from "node:timers/promises";
+import { refuse } from "../../../core/refusal.ts";
+import { type ArchivedFile, filesIn } from "./archive.ts";
+import { Refused } from "./calls.ts";
+import { contentOf, folderOf, objectId, rootOf, treeId } from "./files.ts";
+import { type Host, modes, type TreeEntry } from "./host.ts";
+
+export const treeLimits = { files: 50_000, bytes: 250_000_000, fileBytes: 20_000_000, calls: 200, ms: 180_000 };
+
+type File = ArchivedFile & TreeEntry;
+
+/** Counts what a tree costs, and throws at a limit. */
+export interface Budget {
+  spend(what: "files" | "bytes" | "calls", amount: number): void;
+  refuse(why: string): Refused;
+}
+
+export function budgetFor(name: string, limits = treeLimits): Budget {
+  const spent = { files: 0, bytes: 0, calls: 0 };
+  const time = AbortSignal.timeout(limits.ms);
+  const refused = (why: string) =>
+    new Refused(refuse("unreadable-file", `The bot can't read ${name}: ${why}.`, "Make this change in Git by hand."));
+  return {
+    refuse: refused,
+    spend(what, amount) {
+      spent[what] += amount;
+      if (time.aborted) throw refused(`it takes more than ${limits.ms / 1_000} s`);
+      if (what === "bytes" && amount > limits.fileBytes)
+        throw refused(`a file has more than ${limits.fileBytes} bytes`);
+      if (spent[what] <= limits[what]) return;
+      const many = "its .gitattributes leave too many files out of its archive, or change them";
+      throw refused(what === "calls" ? many : `it has more than ${limits[what]} ${what}`);
+    },
+  };
+}
+
+/** Compares the archive's folders with the host's by their Git ids, and fetches what differs. Submodules are left out. */
+export async function commitFiles(host: Host, commit: string, budget: Budget): Promise<readonly ArchivedFile[]> {
+  const archived = await archivedFiles(await host.archive(commit), commit, budget);
+  const folderIds = await folderIdsOf(archived, commit);
+  const byPath = new Map(archived.map((one) => [one.path, one]));
+  const whole = new Set<string>();
+  const single: ArchivedFile[] = [];
+  const folders = [rootOf(commit)];
+  for (const folder of folders) {
+    budget.spend("calls", 1);
+    for (const entry of await host.list(commit, folder)) {
+      const own = byPath.get(entry.path);
+      if (entry.mode === modes.submodule) continue;
+      if (entry.mode !== modes.folder)
+        single.push(own?.id === entry.id ? { ...own, mode: entry.mode } : await fetched(host, entry, budget));
+      else if (folderIds.get(entry.path) === entry.id) whole.add(entry.path);
+      else folders.push(entry);
+    }
+  }
+  const isInWhole = (path: string): boolean => path !== "" && (whole.has(folderOf(path)) || isInWhole(folderOf(path)));
+  return [...single, ...archived.filter(({ path }) => isInWhole(path))];
+}
+
+async function archivedFiles(zip: Buffer, commit: string, budget: Budget): Promise<readonly File[]> {
+  const files: File[] = [];
+  let unpausedBytes = 0;
+  try {
+    for await (const file of filesIn(zip)) {
+      count(file, budget);
+      files.push({ ...file, id: objectId("blob", await file.content(), commit) });
+      unpausedBytes += file.size;
+      if (unpausedBytes > 1_000_000) unpausedBytes = await setImmediate(0);
+    }
+  } catch (error) {
+    throw error instanceof Refused ? error : budget.refuse("its archive is damaged");
+  }
+  return files;
+}
+
+async function fetched(host: Host, entry: TreeEntry, budget: Budget): Promise<ArchivedFile> {
+  budget.spend("calls", 1);
+  const content = await contentOf(host, entry);
+  const file = { ...entry, size: content.length, content: async () => content };
+  count(file, budget);
+  return file;
+}
+
+/** Git itself checks out no path with `..` or `.git`. */
+function count({ path, size }: ArchivedFile, budget: Budget): void {
+  const names = path.split("/");
+  if (path.length > 1_000 || names.length > 50 || names.some((name) => /^(\.{0,2}|\.git)$|[\\\0]/i.test(name)))
+    throw budget.refuse(`the path ${JSON.stringify(path.slice(0, 100))} is not allowed`);
+  budget.spend("files", 1);
+  budget.spend("bytes", size);
+}
+
+async function folderIdsOf(files: readonly File[], commit: string): Promise<ReadonlyMap<string, string>> {
+  const inside = new Map<string, TreeEntry[]>();
+  for (const file of files) {
+    for (let path = folderOf(file.path); !inside.has(path); path = folderOf(path)) inside.set(path, []);
+    inside.get(folderOf(file.path))?.push(file);
+  }
+  const ids = new Map<string, string>();
+  // The longest path first, so that a folder comes after those in it.
+  for (const [path, entries] of [...inside].sort(([a], [b]) => b.length - a.length)) {
+    const id = treeId(entries, commit);
+    inside.get(folderOf(path))?.push({ path, mode: modes.folder, id });
+    if (ids.set(path, id).size % 200 === 0) await setImmediate();
+  }
+  return ids;
+}

@@ -1,0 +1,79 @@
+// Builds the port of a repository from its host. The rules that hold for every host are here and in `writes.ts`.
+
+import { textAt } from "../../../core/json/json.ts";
+import type { GitRepository } from "../../../core/ports/git.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+import type { JsonApi } from "../../https/json.ts";
+import { type Connection, type Credential, caught } from "./calls.ts";
+import { cloneUrls, isSameUrl } from "./clone-url.ts";
+import { readText, rootOf } from "./files.ts";
+import { type Host, isBranchName, isObjectId } from "./host.ts";
+import type { HostedSettings, HostSettings } from "./settings.ts";
+import { treeCache } from "./tree-cache.ts";
+import { writeTree } from "./write-tree.ts";
+import { answered, closePullRequest, commit, deleteBranch, merge, openPullRequest, withBlock } from "./writes.ts";
+
+type Repository = Omit<GitRepository, "system" | "identity">;
+
+export interface GitServer {
+  readonly repositories: readonly Repository[];
+  examine(): Promise<Refusal | null>;
+}
+
+export function openServer(
+  hostOf: (connection: Connection) => Host,
+  { repositories }: HostSettings,
+  api: JsonApi,
+  credential: Credential = { client: async () => api },
+): GitServer {
+  const open = (name: string, deadlineMs?: number): Host =>
+    hostOf({ api, credential, name, ...(deadlineMs !== undefined && { signal: AbortSignal.timeout(deadlineMs) }) });
+  return {
+    repositories: repositories.map((one) => repositoryOf(one, (deadlineMs) => open(one.name, deadlineMs))),
+    async examine() {
+      for (const { name } of repositories) {
+        const refusal = await caught(() => open(name).checkWritable());
+        if (refusal !== null) return refusal;
+      }
+      return null;
+    },
+  };
+}
+
+function repositoryOf(settings: HostedSettings, within: (deadlineMs?: number) => Host): Repository {
+  const host = within();
+  const urls = [...cloneUrls(host.web, settings.name), ...settings.urls];
+  const page = host.calls.api.page(`/${settings.name}`, host.web) ?? `${new URL(host.web).origin}/${settings.name}`;
+  return {
+    settings,
+    matches: (url) => urls.some((own) => isSameUrl(own, url)),
+    commitUrl: (id) => `${page}${host.commitPath}${id}`,
+    head: (name) =>
+      caught(async () => {
+        const isDefault = name === "" || name === "HEAD";
+        const branch = isDefault
+          ? textAt(await host.calls.read(""), "default_branch")
+          : name.replace(/^refs\/heads\//, "");
+        const id = isBranchName(branch) ? await host.branchHead(branch) : null;
+        if (id !== null && !isObjectId(id)) throw host.calls.notUnderstood();
+        // A repository that is hidden from the credential answers 404 too, and that is not a missing branch.
+        if (id === null) await host.calls.read("");
+        return id === null ? null : { branch, commit: id };
+      }),
+    withTree: (id, use) =>
+      caught(() => treeCache().use(`${urls[0]} ${rootOf(id).id}`, (folder) => writeTree(host, id, folder), use)),
+    readFile: (id, path) => caught(() => readText(host, id, path)),
+    commitsBetween: (from, to) => caught(() => host.commitsBetween(rootOf(from).id, rootOf(to).id)),
+    commit: (wanted, deadlineMs) => answered(() => commit(within(deadlineMs), settings, wanted)),
+    deleteBranch: (branch) => answered(() => deleteBranch(host, settings, branch)),
+    openPullRequest: (wanted, deadlineMs) => answered(() => openPullRequest(within(deadlineMs), settings, wanted)),
+    findPullRequest: (branch) =>
+      caught(async () => {
+        const number = await host.findPullRequest(branch);
+        return number === null ? null : withBlock(await host.pullRequest(number), settings);
+      }),
+    pullRequest: (number) => caught(async () => withBlock(await host.pullRequest(number), settings)),
+    merge: (number, head, deadlineMs) => answered(() => merge(within(deadlineMs), settings, { number, head })),
+    closePullRequest: (number) => answered(() => closePullRequest(host, number)),
+  };
+}

@@ -1,0 +1,67 @@
+// The configuration schema of a Git host's repositories.
+
+import * as s from "../../../core/config/settings.ts";
+import type { RepositorySettings } from "../../../core/ports/git.ts";
+
+const matching = (pattern: string, example: string) =>
+  s.kind<string>({ type: "string", pattern, maxLength: 500, examples: [example] });
+
+const place = s.object("Where one value of one workload is written.", ["workload", "value", "file"], {
+  workload: matching("^[^:/ ]+:[^:/ ]+/[^:/ ]+$", "production:shop/checkout")("CLUSTER:NAMESPACE/NAME."),
+  value: s.choice(["image", "replicas"])("Which value."),
+  container: s.text("The container whose image it is. By default any."),
+  file: s.text("The file's path in the repository.", { examples: ["apps/checkout/values.yaml"] }),
+  path: s.text("The dotted path of the value in the file. By default it is searched there.", {
+    examples: ["image.tag"],
+  }),
+});
+
+const repository = s.object("One repository.", ["name"], {
+  name: matching("^[\\w-][\\w.-]*(/(?!\\.+(/|$))[\\w.-]+)+$", "acme/deploy")("OWNER/NAME, or GitLab's full path."),
+  delivery: s.choice(["commit", "pullRequest"])("A commit to the branch, or a pull request that the bot merges.", {
+    default: "pullRequest",
+  }),
+  branches: s.list(
+    "The branches that the bot may change. By default those that the apps follow.",
+    s.text("A branch."),
+    {
+      default: [],
+    },
+  ),
+  mergeWithin: s.duration("How long a pull request may wait for checks and reviews.", { default: "1h" }),
+  checksStartWithin: s.duration("How long a new pull request waits for its checks to show up.", { default: "30s" }),
+  urls: s.list(
+    "Further addresses by which apps name it, such as one inside the cluster.",
+    matching("^([a-z+]+://[^/ ]+/|[^/: ]+:)[^ ]+$", "http://gitea.git.svc:3000/acme/deploy.git")("A clone address."),
+    { default: [] },
+  ),
+  allowedRemotes: s.list(
+    "Beginnings of the addresses from which a render may load bases and charts.",
+    s.text("The beginning of an address.", { examples: ["https://charts.example.com/"] }),
+    { default: [] },
+  ),
+  places: s.list("Where values are written, if the bot can't tell.", place, { default: [] }),
+});
+
+export interface HostedSettings extends RepositorySettings {
+  readonly checksStartWithinMs: number;
+  readonly urls: readonly string[];
+}
+
+export interface HostSettings {
+  readonly repositories: readonly HostedSettings[];
+}
+
+export const repositories = s.list(
+  "The only repositories that the bot reads and commits to.",
+  s.readAs(
+    repository,
+    (read): HostedSettings => ({
+      ...read,
+      places: read.places.map(({ container = null, path = null, ...rest }) => ({ ...rest, container, path })),
+    }),
+  ),
+  { minItems: 1, maxItems: 100 },
+);
+
+export const hostSettings = s.object("Its own settings.", ["repositories"], { repositories });

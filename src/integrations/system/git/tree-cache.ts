@@ -1,0 +1,123 @@
+// Keeps the files of commits on disk, up to a limit. The folder that was used longest ago goes first.
+
+import { rmSync } from "node:fs";
+import { lstat, mkdir, mkdtemp, readdir, realpath, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { refuse } from "../../../core/refusal.ts";
+import { Refused } from "./calls.ts";
+
+/** Writes a tree into an empty folder. It must await `reserve` for the bytes before it writes them. */
+export type Fill = (folder: Folder) => Promise<void>;
+
+export interface Folder {
+  readonly directory: string;
+  reserve(bytes: number): Promise<void>;
+}
+
+interface Tree {
+  readonly name: string;
+  filled?: Promise<string>;
+  bytes: number;
+  users: number;
+}
+
+const remove = (directory: string): Promise<void> => rm(directory, { recursive: true, force: true });
+
+export class TreeCache {
+  readonly #parent: string;
+  readonly #maxBytes: number;
+  /** In the order of their last use. */
+  readonly #trees = new Map<string, Tree>();
+  #root: string | null = null;
+  #opening: Promise<string> | null = null;
+  #count = 0;
+
+  constructor(parent: string, maxBytes: number) {
+    this.#parent = parent;
+    this.#maxBytes = maxBytes;
+  }
+
+  /** Calls at the same time share one `fill`. Nobody gets a folder whose `fill` has not succeeded. */
+  async use<T>(key: string, fill: Fill, use: (directory: string) => Promise<T>): Promise<T> {
+    const tree = this.#trees.get(key) ?? { name: String(this.#count++), bytes: 0, users: 0 };
+    this.#trees.delete(key);
+    this.#trees.set(key, tree);
+    tree.users += 1;
+    try {
+      tree.filled ??= this.#fill(key, tree, fill);
+      return await use(await tree.filled);
+    } finally {
+      tree.users -= 1;
+    }
+  }
+
+  /** Synchronous, for the end of the process. */
+  close(): void {
+    if (this.#root !== null) rmSync(this.#root, { recursive: true, force: true });
+  }
+
+  async #fill(key: string, tree: Tree, fill: Fill): Promise<string> {
+    let directory: string | null = null;
+    try {
+      this.#opening ??= this.#open();
+      const root = await this.#opening;
+      directory = join(root, tree.name);
+      await mkdir(directory, { mode: 0o700 });
+      await fill({ directory, reserve: (bytes) => this.#reserve(root, tree, bytes) });
+      return directory;
+    } catch (error) {
+      this.#trees.delete(key);
+      if (directory === null) this.#opening = null;
+      else await remove(directory);
+      throw error;
+    }
+  }
+
+  async #reserve(root: string, tree: Tree, bytes: number): Promise<void> {
+    const sum = (trees: readonly Tree[]) => trees.reduce((all, one) => all + one.bytes, bytes);
+    if (sum([...this.#trees.values()].filter(({ users }) => users > 0)) > this.#maxBytes)
+      throw new Refused(refuse("busy", "The cache of repositories is full.", "Try again in a moment."));
+    const evicted: Tree[] = [];
+    for (const [key, one] of this.#trees) {
+      if (sum([...this.#trees.values()]) <= this.#maxBytes) break;
+      if (one.users === 0 && this.#trees.delete(key)) evicted.push(one);
+    }
+    tree.bytes += bytes;
+    for (const { name } of evicted) await remove(join(root, name));
+  }
+
+  async #open(): Promise<string> {
+    const parent = await realpath(this.#parent);
+    for (const name of await readdir(parent)) {
+      const pid = /^countersign-trees-(\d+)-/.exec(name)?.[1];
+      if (pid === undefined || isAnotherProcess(Number(pid))) continue;
+      const found = await lstat(join(parent, name)).catch(() => null);
+      // Another process that starts may be removing it too.
+      if (found?.uid === (process.getuid?.() ?? 0)) await remove(join(parent, name)).catch(() => undefined);
+    }
+    this.#root = await mkdtemp(join(parent, `countersign-trees-${process.pid}-`));
+    return this.#root;
+  }
+}
+
+/** A container that restarts keeps its /tmp and gets the same process id. */
+function isAnotherProcess(pid: number): boolean {
+  try {
+    return pid !== process.pid && process.kill(pid, 0);
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === "EPERM";
+  }
+}
+
+const maxCacheBytes = 500_000_000;
+let shared: TreeCache | null = null;
+
+/** One for the process, so that the limit holds for all servers together. */
+export function treeCache(): TreeCache {
+  if (shared !== null) return shared;
+  const cache = new TreeCache(tmpdir(), maxCacheBytes);
+  process.once("exit", () => cache.close());
+  shared = cache;
+  return cache;
+}

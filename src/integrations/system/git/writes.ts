@@ -1,0 +1,108 @@
+// Checks what must hold before a write, on any host. The bot checks protections itself: its credential may be exempt.
+
+import { textAt } from "../../../core/json/json.ts";
+import type { CommitInfo, HostAnswer, NewCommit, NewPullRequest, PullRequest } from "../../../core/ports/git.ts";
+import { isRefusal, refuse } from "../../../core/refusal.ts";
+import { unblocked } from "./answers.ts";
+import { caught, Refused } from "./calls.ts";
+import { entryAt, isFile, objectId } from "./files.ts";
+import { type Block, type CheckedCommit, type Host, type HostedPullRequest, isBranchName } from "./host.ts";
+import type { HostedSettings } from "./settings.ts";
+
+export async function answered<T>(write: () => Promise<HostAnswer<T>>): Promise<HostAnswer<T>> {
+  const answer = await caught(write);
+  return isRefusal(answer) ? { kind: "refused", refusal: answer } : answer;
+}
+
+const moved = (says: string) => ({ kind: "moved", says }) as const;
+const done = { kind: "done", value: null } as const;
+const notStarted: Block = { blockedBy: "checks", says: "checks may not have started yet" };
+
+function requireBranch({ name, branches }: HostedSettings, branch: string): void {
+  if (isBranchName(branch) && (branches.length === 0 || branches.includes(branch))) return;
+  const hint = "The admin of the bot lists the repository's `branches` in the configuration.";
+  throw new Refused(refuse("target-refuses", `The bot may not change the branch ${branch} of ${name}.`, hint));
+}
+
+export async function commit(host: Host, settings: HostedSettings, wanted: NewCommit): Promise<HostAnswer<CommitInfo>> {
+  const { branch, isNewBranch, parent } = wanted;
+  requireBranch(isNewBranch ? { ...settings, branches: [] } : settings, branch);
+  const files: CheckedCommit["files"][number][] = [];
+  for (const { path, before, after } of wanted.files) {
+    const entry = await entryAt(host, parent, path);
+    if (entry === null || !isFile(entry) || entry.id !== objectId("blob", Buffer.from(before), parent))
+      return moved(`${path} is not as it was read`);
+    files.push({ ...entry, base64: Buffer.from(after).toString("base64") });
+  }
+  if (!isNewBranch && (await host.needsPullRequest(branch))) {
+    const message = `The branch ${branch} of ${settings.name} is protected, so it takes only pull requests.`;
+    const hint = "The admin of the bot sets `delivery: pullRequest` for the repository.";
+    return { kind: "refused", refusal: refuse("target-refuses", message, hint) };
+  }
+  const head = await host.branchHead(branch);
+  // Gitea takes two calls for a new branch. One that is still at the parent is left from a try that ended between them.
+  if (head !== parent && !(isNewBranch && head === null))
+    return moved(isNewBranch ? `the branch ${branch} exists` : `the branch ${branch} has moved`);
+  return host.commit({ ...wanted, isNewBranch: head === null, files });
+}
+
+export async function deleteBranch(host: Host, settings: HostedSettings, branch: string): Promise<HostAnswer<null>> {
+  const kept = [textAt(await host.calls.read(""), "default_branch"), ...settings.branches];
+  if (!isBranchName(branch) || kept.includes(branch)) {
+    const message = `The bot did not create the branch ${branch} of ${settings.name}.`;
+    return { kind: "refused", refusal: refuse("target-refuses", message, "Delete it on the Git host if you must.") };
+  }
+  if ((await host.branchHead(branch)) === null) return done;
+  const answer = await host.deleteBranch(branch);
+  if (answer.kind === "done") return done;
+  // Hosts delete the branch of a merged pull request by themselves, a moment later.
+  return (await caught(() => host.branchHead(branch))) === null ? done : answer;
+}
+
+export async function withBlock(found: HostedPullRequest, settings: HostedSettings): Promise<PullRequest> {
+  const { createdAtMs, block, ...pull } = found;
+  if (pull.state !== "open") return { ...pull, ...unblocked };
+  const blocked = await block();
+  // The host dates it by the real time, whichever clock the bot runs on.
+  const isOldEnough = Date.now() - createdAtMs >= settings.checksStartWithinMs;
+  return { ...pull, ...(blocked.blockedBy === null && !isOldEnough ? notStarted : blocked) };
+}
+
+export async function openPullRequest(
+  host: Host,
+  settings: HostedSettings,
+  wanted: NewPullRequest,
+): Promise<HostAnswer<PullRequest>> {
+  requireBranch(settings, wanted.base);
+  const answer = await host.openPullRequest(wanted);
+  if (answer.kind !== "done") return answer;
+  const { createdAtMs: _, block: __, ...pull } = answer.value;
+  return { kind: "done", value: { ...pull, ...notStarted } };
+}
+
+export async function merge(
+  host: Host,
+  settings: HostedSettings,
+  { number, head }: Pick<PullRequest, "number" | "head">,
+): Promise<HostAnswer<string>> {
+  const found = await host.pullRequest(number);
+  if (found.head !== head) return moved("somebody has pushed to the pull request");
+  if (found.mergedAs !== null) return { kind: "done", value: found.mergedAs };
+  if (found.state !== "open") return moved(`the pull request is ${found.state}`);
+  requireBranch(settings, found.base);
+  const { blockedBy, says } = await withBlock(found, settings);
+  if (blockedBy === null) return host.merge(found);
+  const message = `Pull request ${number} of ${settings.name} can't be merged: ${says}.`;
+  return { kind: "refused", refusal: refuse("target-refuses", message, `Look at it: ${found.url}`) };
+}
+
+export async function closePullRequest(host: Host, number: number): Promise<HostAnswer<null>> {
+  if ((await host.pullRequest(number)).state === "open") {
+    const answer = await host.closePullRequest(number);
+    if (answer.kind !== "done") return answer;
+  }
+  // A host may accept the call for a pull request that was merged a moment before.
+  const after = await caught(() => host.pullRequest(number));
+  if (isRefusal(after) || after.state === "open") return { kind: "unknown", says: "it is not seen to be closed" };
+  return after.state === "merged" ? moved("the pull request is merged") : done;
+}

@@ -1,0 +1,33 @@
+// The fakes of the Git hosts, filled with the contract's repository.
+import assert from "node:assert/strict";
+import { fakeGitea } from "../../../src/integrations/gitea/fake.ts";
+import { gitea } from "../../../src/integrations/gitea/index.ts";
+import type { AnySystem } from "../../../src/integrations/system/define.ts";
+import type { FakeGitHost } from "../../../src/integrations/system/git/fake-host.ts";
+import { FakeRepository } from "../../../src/integrations/system/git/fake-repository.ts";
+import { contractBranches, contractFiles, type GitBed } from "../../contracts/git-hosts.ts";
+import { openFake, type Teardown } from "../../support/git-hosts.ts";
+
+export const hosts: readonly (readonly [AnySystem, (repository: FakeRepository) => FakeGitHost])[] = [
+  [gitea, fakeGitea],
+];
+
+export function contractRepository(): FakeRepository {
+  const git = new FakeRepository("acme/deploy", contractFiles);
+  for (const branch of contractBranches) git.setBranch(branch, git.get("main").id);
+  return git;
+}
+
+export async function fakeBed(t: Teardown, system: AnySystem, fake: FakeGitHost): Promise<GitBed> {
+  const git = fake.repository;
+  const { open } = await openFake(t, system, fake);
+  return {
+    open: (settings = {}) => open(settings),
+    push: async (branch, path, content) => git.push(branch, { [path]: content }).id,
+    protect: async (branch, rules) => void git.protections.set(branch, rules),
+    setCheck: async (commit, name, state) => git.setCheck(commit, name, state),
+    approve: async (number) =>
+      void Object.assign(git.pullRequests[number - 1] ?? assert.fail(), { review: "approved" }),
+    modeOf: async (commit, path) => git.get(commit).files.get(path)?.mode,
+  };
+}
