@@ -36,6 +36,7 @@ export const refusalCodes = {
   "no-logs": "There is no log to show.",
   "no-metrics": "The cluster has no metrics API.",
   "unsupported-strategy": "The workload's update strategy is not supported.",
+  "no-place-in-git": "No single place in the repository gives exactly the wanted change.",
   // Manifests
   "empty-manifest": "The manifest is empty.",
   "bad-yaml": "The manifest is not valid YAML.",

@@ -2,6 +2,7 @@
 
 import type { JsonObject } from "../json/json.ts";
 import type { Refusal } from "../refusal.ts";
+import type { YamlNode } from "./yaml-outline.ts";
 
 export interface ManifestDocument {
   /** From 1, and the line where it starts. */
@@ -34,4 +35,6 @@ export interface Manifests {
    * of that index; null for one that is not written there.
    */
   linesOf(text: string, index: number, fields: readonly string[]): Promise<readonly (number | null)[]>;
+  /** Where each value of each document stands. null if the text is no YAML, or beyond the limits. */
+  outline(text: string): Promise<readonly YamlNode[] | null>;
 }

@@ -2,6 +2,7 @@
 import { Worker } from "node:worker_threads";
 import { threadEnv } from "../../core/async/thread-env.ts";
 import type { ManifestDocument, Manifests } from "../../core/ports/manifests.ts";
+import type { YamlNode } from "../../core/ports/yaml-outline.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { deadlineOf, defaultLimits, type ManifestLimits, weightOf } from "./limits.ts";
 import type { Job } from "./worker.ts";
@@ -41,6 +42,11 @@ export function openManifests(given: Partial<ManifestLimits> = {}): OpenManifest
     async linesOf(text, index, fields) {
       const lines = await inTurn<readonly (number | null)[]>({ text, limits, asked: { index, fields } });
       return isRefusal(lines) ? fields.map(() => null) : lines;
+    },
+    async outline(text) {
+      if (weightOf(text) > limits.bytes) return null;
+      const documents = await inTurn<readonly YamlNode[] | null>({ text, limits, isOutline: true });
+      return isRefusal(documents) ? null : documents;
     },
     async close() {
       const open = worker;

@@ -4,6 +4,7 @@ import type { ManifestReadMode } from "../../core/ports/manifests.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { ManifestLimits } from "./limits.ts";
+import { outlineOf } from "./outline.ts";
 import { type LinesQuery, linesOf, parseManifest } from "./parse.ts";
 import { withoutValues } from "./redact-refusal.ts";
 
@@ -13,9 +14,11 @@ export interface Job {
   readonly limits: ManifestLimits;
   readonly as?: ManifestReadMode;
   readonly asked?: LinesQuery;
+  readonly isOutline?: true;
 }
 
-parentPort?.on("message", ({ text, limits, asked, as }: Job) => {
+parentPort?.on("message", ({ text, limits, asked, as, isOutline }: Job) => {
+  if (isOutline) return parentPort?.postMessage(outlineOf(text, limits.depth));
   parentPort?.postMessage(asked === undefined ? parsed(text, limits, as) : linesOf(text, limits, asked));
 });
 

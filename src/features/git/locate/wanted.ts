@@ -2,6 +2,7 @@
 
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { ConfiguredPlace } from "../../../core/ports/git.ts";
+import type { Manifests } from "../../../core/ports/manifests.ts";
 import type { RenderedApp, Renderer, RenderJob } from "../../../core/ports/rendering.ts";
 import type { FileChange } from "../../../core/records/git.ts";
 
@@ -24,6 +25,7 @@ export interface AppInCluster extends RenderedApp {
 
 export interface Search {
   readonly renderer: Renderer;
+  readonly manifests: Pick<Manifests, "outline">;
   readonly trees: RenderJob["trees"];
   /** The app that deploys the workload. */
   readonly app: AppInCluster;

@@ -1,0 +1,36 @@
+// Types for the structure of a YAML or JSON text with the offset of each value, so that one value can be edited in place.
+
+/** In UTF-16 code units. Anchors, tags and comments are outside. */
+interface Range {
+  readonly start: number;
+  readonly end: number;
+}
+
+export interface YamlScalar extends Range {
+  readonly kind: "scalar";
+  /** `empty`: nothing is written. `block`: the range is the one line of a block scalar. `fixed`: it can't be edited. */
+  readonly style: "plain" | "single" | "double" | "alias" | "empty" | "block" | "fixed";
+  /** As kubectl and Helm read it: `1.10` is the number 1.1. */
+  readonly value: string | number | boolean | null;
+}
+
+export interface YamlEntry {
+  readonly key: string;
+  readonly keyStart: number;
+  readonly value: YamlNode;
+}
+
+export interface YamlMap extends Range {
+  readonly kind: "map";
+  readonly isFlow: boolean;
+  readonly entries: readonly YamlEntry[];
+}
+
+export interface YamlList extends Range {
+  readonly kind: "list";
+  readonly isFlow: boolean;
+  readonly items: readonly YamlNode[];
+}
+
+/** A literal block scalar that holds a map or a list, such as a patch or Helm values, is given as that map or list. */
+export type YamlNode = YamlScalar | YamlMap | YamlList;

@@ -1,0 +1,28 @@
+// Recognises images that Flux's image automation or Argo CD Image Updater keeps up to date.
+import { basename } from "node:path/posix";
+import { textAt } from "../../../core/json/json.ts";
+import type { Candidate } from "./candidate.ts";
+import { lineEnd } from "./edit.ts";
+import type { Goal } from "./goal.ts";
+import { endsImage, parseImage } from "./image.ts";
+import { nodeAt } from "./leaves.ts";
+import type { AppInCluster } from "./wanted.ts";
+
+const updater = "Argo CD Image Updater";
+
+/** The annotation has `ALIAS=IMAGE:CONSTRAINT` for each image. */
+export function automationOfApp({ object }: AppInCluster, goal: Goal): string | null {
+  const list = textAt(object, "metadata", "annotations", "argocd-image-updater.argoproj.io/image-list");
+  const names = list.split(",").map((entry) => parseImage(entry.trim().replace(/^[\w.-]+=/, "")).name);
+  const { name } = parseImage(String(goal.current));
+  return goal.kind === "image" && names.some((one) => endsImage(name, one) || endsImage(one, name)) ? updater : null;
+}
+
+export function automationAt({ input, document, path, assignments }: Candidate, goal: Goal): string | null {
+  if (goal.kind === "image" && basename(input.path).startsWith(".argocd-source-")) return updater;
+  const nodes = [path, ...assignments.map((one) => one.path)].flatMap((one) => nodeAt(document, ...one) ?? []);
+  const isMarked = nodes.some(
+    ({ kind, end }) => kind === "scalar" && input.text.slice(end, lineEnd(input.text, end)).includes("$imagepolicy"),
+  );
+  return isMarked ? "Flux's image automation" : null;
+}

@@ -1,0 +1,76 @@
+// Lists the edits that may give a field its wanted value, narrowest first, or those at the configured place.
+import { textAt } from "../../../core/json/json.ts";
+import type { ConfiguredPlace } from "../../../core/ports/git.ts";
+import { byNarrowness, type Candidate, type Input } from "./candidate.ts";
+import type { Goal } from "./goal.ts";
+import { helmCandidates } from "./helm.ts";
+import { parseImage } from "./image.ts";
+import { inPlaceCandidates, isFromVariable, namesakes, objectsIn, type Written } from "./in-place.ts";
+import { imageEntries, kustomizeOverrides } from "./kustomize.ts";
+import { dottedPath, leavesOf, nodeAt } from "./leaves.ts";
+import { likeOld } from "./matches.ts";
+import type { Search } from "./wanted.ts";
+
+export function candidatesFor(inputs: readonly Input[], goal: Goal, search: Search): readonly Candidate[] {
+  const { object } = search.app;
+  const parents = inputs.filter(({ isParents }) => isParents).flatMap(objectsIn);
+  const similar = namesakes(parents, textAt(object, "kind"), textAt(object, "metadata", "name"));
+  const exact = similar.filter(
+    ({ node }) => leavesOf(nodeAt(node, "metadata", "name"))[0]?.node.value === textAt(object, "metadata", "name"),
+  );
+  const definitions = exact.length > 0 ? exact : similar;
+  const kustomizations = inputs
+    .filter(({ role, isParents }) => role === "kustomization" && !isParents)
+    .flatMap(objectsIn);
+  const specs = definitions.flatMap((one): readonly Written[] => {
+    const node = nodeAt(one.node, "spec");
+    return node === undefined ? [] : [{ ...one, node, prefix: [...one.prefix, "spec"] }];
+  });
+  return [
+    ...[...specs, ...kustomizations].flatMap((one) => imageEntries(one, goal)),
+    ...helmCandidates(inputs, definitions, goal),
+    ...inPlaceCandidates(inputs, goal, search),
+    ...(isFromVariable(inputs, goal, search) ? [] : kustomizeOverrides(kustomizations, goal)),
+  ].toSorted(byNarrowness);
+}
+
+export const placesFor = ({ places }: Search, goal: Goal): readonly ConfiguredPlace[] => {
+  const fitting = places.filter(
+    ({ value, container }) =>
+      value === goal.kind && (container === null || value === "replicas" || container === goal.item),
+  );
+  return fitting.some(({ container }) => container !== null)
+    ? fitting.filter(({ container }) => container !== null)
+    : fitting;
+};
+
+export function candidatesAtPlace(
+  place: ConfiguredPlace,
+  all: readonly Candidate[],
+  inputs: readonly Input[],
+  goal: Goal,
+): readonly Candidate[] {
+  const inFile = all.filter(({ input }) => input.path === place.file);
+  if (place.path === null) return inFile;
+  const wanted = place.path.replaceAll(/\[([^\]]*)\]/g, ".$1").replace(/^\./, "");
+  const isThere = ({ document, path }: Pick<Candidate, "document" | "path">) =>
+    path.join(".") === wanted || dottedPath(document, path) === wanted;
+  const found = inFile.filter((one) => isThere(one) || one.assignments.some(({ path }) => isThere({ ...one, path })));
+  if (found.length > 0) return found;
+  // The scalar need not look like the value: a template may build the value from it.
+  return inputs
+    .filter(({ path }) => path === place.file)
+    .flatMap((input) =>
+      input.documents.flatMap((document) =>
+        leavesOf(document).map((leaf) => ({ input, document, path: leaf.path, leaf })),
+      ),
+    )
+    .filter(isThere)
+    .flatMap(({ leaf, ...at }) => {
+      const values =
+        goal.kind === "image" ? [parseImage(String(goal.value)).version, goal.value] : [likeOld(leaf, goal.value)];
+      return values.map(
+        (value): Candidate => ({ ...at, assignments: [{ path: at.path, value }], tier: "written", fit: 0 }),
+      );
+    });
+}

@@ -1,0 +1,69 @@
+// Splits an image into the parts that charts and kustomizations set, and finds the assignments that give another image.
+import type { Assignment } from "./edit.ts";
+import type { Path } from "./leaves.ts";
+
+export interface Image {
+  readonly name: string;
+  /** "" if it has none. So is `digest`. */
+  readonly tag: string;
+  readonly digest: string;
+  /** `TAG`, or `TAG@DIGEST`. */
+  readonly version: string;
+}
+
+export function parseImage(image: string): Image {
+  const [named = "", digest = ""] = image.split("@");
+  const colon = named.lastIndexOf(":");
+  const [name, tag] = colon > named.lastIndexOf("/") ? [named.slice(0, colon), named.slice(colon + 1)] : [named, ""];
+  return { name, tag, digest, version: digest === "" ? tag : `${tag}@${digest}` };
+}
+
+/** `part` is `whole`, or its end after a registry that is written elsewhere. */
+export const endsImage = (whole: string, part: string): boolean =>
+  part !== "" && (whole === part || whole.endsWith(`/${part}`));
+
+/** What `part` must become for `from` to become `to`. null if the beginning changes too. */
+export function newEnding(from: string, to: string, part: string): string | null {
+  const beginning = from.slice(0, from.length - part.length);
+  return to.startsWith(beginning) ? to.slice(beginning.length) : null;
+}
+
+/** The key of a tag, and the scalars beside it by their keys. */
+export interface ImageKeys {
+  readonly tag: Path;
+  readonly siblings: ReadonlyMap<string, string>;
+}
+
+export const nameKey = ({ siblings }: ImageKeys, from: Image): string | undefined =>
+  [...siblings].find(([key, value]) => /repo|image|name/i.test(key) && endsImage(from.name, value))?.[0];
+
+/** Charts join the parts in different ways, so there are several attempts. The render decides. */
+export function imageAttempts(keys: ImageKeys, from: Image, to: Image): readonly (readonly Assignment[])[] {
+  const beside = (key: string, value: string): Assignment => ({ path: [...keys.tag.slice(0, -1), key], value });
+  const setTag = (value: string) =>
+    keys.siblings.get(String(keys.tag.at(-1))) === value ? [] : [{ path: keys.tag, value }];
+  const hasDigest = (keys.siblings.get("digest") ?? "") !== "";
+  const tag = [...setTag(to.version), ...(hasDigest ? [beside("digest", "")] : [])];
+  const digest = [...(to.tag === "" || to.tag === from.tag ? [] : setTag(to.tag)), beside("digest", to.digest)];
+  const versions = [
+    ...(to.digest !== "" && (keys.siblings.has("digest") || to.tag === "") ? [digest] : []),
+    ...(to.tag === "" ? [] : [tag]),
+  ];
+  const names =
+    from.name === to.name
+      ? [[]]
+      : nameAttempts(keys, from, to).map((one) => one.map(([key, value]) => beside(key, value)));
+  return names.flatMap((name) =>
+    from.version === to.version ? [name] : versions.map((version) => [...name, ...version]),
+  );
+}
+
+function nameAttempts(keys: ImageKeys, from: Image, to: Image): readonly (readonly (readonly [string, string])[])[] {
+  const key = nameKey(keys, from) ?? "repository";
+  const old = keys.siblings.get(key);
+  const [registry = "", ...rest] = to.name.split("/");
+  const ending = newEnding(from.name, to.name, old ?? from.name);
+  const whole = ending === null ? [] : [[[key, ending] as const]];
+  const split = [["registry", registry] as const, ...(old === rest.join("/") ? [] : [[key, rest.join("/")] as const])];
+  return rest.length > 0 && (ending === null || old === undefined) ? [...whole, split] : whole;
+}

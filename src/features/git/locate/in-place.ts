@@ -1,0 +1,86 @@
+// Finds candidates in manifests, patches and other files where the value itself is written.
+import { textAt } from "../../../core/json/json.ts";
+import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
+import { below, type Candidate, type Input } from "./candidate.ts";
+import type { Goal } from "./goal.ts";
+import { indexedPath, itemsIn, leavesOf, nodeAt, type Path, textIn } from "./leaves.ts";
+import { matchesIn } from "./matches.ts";
+import type { Search } from "./wanted.ts";
+
+export interface Written {
+  readonly input: Input;
+  readonly document: YamlNode;
+  /** Where it stands in the document: a List holds several. */
+  readonly prefix: Path;
+  readonly node: YamlNode;
+}
+
+export function objectsIn(input: Input): readonly Written[] {
+  return input.documents.flatMap((document) =>
+    textIn(document, "kind").endsWith("List")
+      ? itemsIn(document, "items").map((node, index) => ({ input, document, prefix: ["items", index], node }))
+      : [{ input, document, prefix: [], node: document }],
+  );
+}
+
+/** The objects that may become the one of this kind and name. An overlay can add a prefix or a suffix to a name. */
+export function namesakes(all: readonly Written[], kind: string, name: string): readonly Written[] {
+  const nameOf = ({ node }: Written) => textIn(node, "metadata", "name");
+  return all.filter(
+    (one) =>
+      textIn(one.node, "kind") === kind &&
+      (name.includes(nameOf(one)) || one.input.role === "patch" || nameOf(one).includes("${")),
+  );
+}
+
+export function inPlaceCandidates(inputs: readonly Input[], goal: Goal, search: Search): readonly Candidate[] {
+  const all = inputs.flatMap(objectsIn);
+  const own = all.filter(({ input }) => !input.isParents);
+  const parents = all.filter(({ input }) => input.isParents);
+  const workloads = namesakes(own, search.workload.kind, search.workload.name);
+  const definitions = [search.app.object, ...search.app.related].flatMap((object) =>
+    namesakes(parents, textAt(object, "kind"), textAt(object, "metadata", "name")),
+  );
+  const isObject = ({ input, node }: Written) =>
+    input.role !== "kustomization" && textIn(node, "metadata", "name") !== "";
+  const isOwnValues = ({ input }: Written) =>
+    !input.isParents && (input.role === "values" || input.role === "defaults");
+  const settings = all.filter((one) => !isObject(one) && !isOwnValues(one));
+  return [
+    ...workloads.flatMap((one) => inWorkload(one, goal)),
+    ...[...definitions, ...settings].flatMap((one) => byValue(one, goal)),
+  ];
+}
+
+function inWorkload({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
+  const path = indexedPath(node, goal.path);
+  if (path === null) return [];
+  const found = nodeAt(node, ...path);
+  const isMissing = found === undefined && input.role === "manifest" && !input.isBase;
+  if (!isMissing && (found?.kind !== "scalar" || (found.value ?? undefined) !== goal.current)) return [];
+  const ownTier = found?.kind === "scalar" && found.style === "alias" ? "alias" : "written";
+  const tier = isMissing ? "guess" : input.isBase ? "base" : ownTier;
+  const assignments = below(prefix, [{ path, value: goal.value }]);
+  const fit = textIn(node, "metadata", "name") === goal.names[0] ? 20 : 18;
+  const here: Candidate = { input, document, path: [...prefix, ...path], assignments, tier, fit };
+  if (ownTier !== "alias") return [here];
+  return [...byValue({ input, document, prefix, node }, goal).filter((one) => one.tier !== "alias"), here];
+}
+
+function byValue({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
+  return matchesIn(leavesOf(node), goal)
+    .filter(({ isUnset, leaf }) => !isUnset && !(input.role === "kustomization" && leaf.path[0] === "images"))
+    .flatMap(({ leaf, attempts, fit }) =>
+      attempts.map((attempt): Candidate => {
+        const tier = input.isBase ? "base" : leaf.node.style === "alias" ? "alias" : "written";
+        return { input, document, path: [...prefix, ...leaf.path], assignments: below(prefix, attempt), tier, fit };
+      }),
+    );
+}
+
+/** Flux fills in the field from a variable. An override would render, and cut the field off from its variable. */
+export function isFromVariable(inputs: readonly Input[], goal: Goal, { workload }: Search): boolean {
+  return namesakes(inputs.flatMap(objectsIn), workload.kind, workload.name).some(({ node }) =>
+    textIn(node, ...goal.path).includes("${"),
+  );
+}

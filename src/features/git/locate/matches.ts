@@ -1,0 +1,93 @@
+// Finds the scalars that may give a field its present value, each with the assignments that would change it.
+import type { Assignment } from "./edit.ts";
+import { fitOf, type Goal } from "./goal.ts";
+import { endsImage, type ImageKeys, imageAttempts, nameKey, newEnding, parseImage } from "./image.ts";
+import type { Leaf } from "./leaves.ts";
+import type { Value } from "./scalar-text.ts";
+
+export interface Match<L extends Leaf> {
+  readonly leaf: L;
+  /** Ways to write the wanted value there, in the order in which they are tried. */
+  readonly attempts: readonly (readonly Assignment[])[];
+  readonly fit: number;
+  /** The scalar is empty, so the value comes from elsewhere. */
+  readonly isUnset: boolean;
+}
+
+const textOf = ({ node }: Leaf): string => String(node.value ?? "");
+const keyOf = ({ path }: Leaf): string => String(path.at(-1));
+
+export function matchesIn<L extends Leaf>(leaves: readonly L[], goal: Goal): readonly Match<L>[] {
+  const families = Map.groupBy(leaves, ({ path }) => path.slice(0, -1).join("\n"));
+  return [...families.values()].flatMap((family) => {
+    const siblings = new Map(family.map((leaf) => [keyOf(leaf), textOf(leaf)]));
+    return family.flatMap((leaf) => {
+      const found =
+        goal.kind === "image" ? imageMatch(leaf, { tag: leaf.path, siblings }, goal) : valueMatch(leaf, goal);
+      if (found === null || found.attempts.length === 0) return [];
+      return [
+        { leaf, attempts: found.attempts, fit: fitOf(leaf.labels, goal) + found.bonus, isUnset: textOf(leaf) === "" },
+      ];
+    });
+  });
+}
+
+interface Found {
+  readonly attempts: readonly (readonly Assignment[])[];
+  readonly bonus: number;
+}
+
+const only = ({ path }: Leaf, value: Value, bonus: number): Found => ({ attempts: [[{ path, value }]], bonus });
+
+function imageMatch(leaf: Leaf, keys: ImageKeys, goal: Goal): Found | null {
+  const [current, wanted, text] = [String(goal.current ?? ""), String(goal.value), textOf(leaf)];
+  const [from, to] = [parseImage(current), parseImage(wanted)];
+  if (
+    endsImage(current, text) &&
+    (text === current ? keyOf(leaf) !== "name" || text !== from.name : from.version !== "")
+  ) {
+    const ending = newEnding(current, wanted, text);
+    return ending === null ? null : only(leaf, ending, 4);
+  }
+  // Argo CD's `kustomize.images` has `OLD=NEW`.
+  if (text.endsWith(`=${current}`)) return only(leaf, text.slice(0, -current.length) + wanted, 4);
+  const hasName = nameKey(keys, from) !== undefined;
+  const isTagKey = /tag$/i.test(keyOf(leaf));
+  const hasOtherName = !hasName && (keys.siblings.get("repository") ?? "") !== "";
+  const isUnusedTag =
+    isTagKey && (text === "" ? !hasOtherName : hasName && from.digest === keys.siblings.get("digest"));
+  const isTag = text !== "" && (text === from.tag || text === from.version || `v${text}` === from.tag);
+  if (!isTag && !isUnusedTag) return isDigest(leaf, keys, goal) ? only(leaf, to.digest, 2) : null;
+  // Some charts put the `v` before the tag themselves.
+  const bare = `v${text}` === from.tag ? parseImage(wanted.replace(`:${to.tag}`, `:${to.tag.replace(/^v/, "")}`)) : to;
+  const bonus =
+    (hasName ? 4 : 0) + (hasOtherName ? -6 : 0) + (/tag|version/i.test(leaf.labels.slice(-2).join()) ? 0 : -4);
+  return { attempts: imageAttempts(keys, from, bare), bonus };
+}
+
+/** A digest that has no tag beside it. */
+function isDigest(leaf: Leaf, { siblings }: ImageKeys, goal: Goal): boolean {
+  const digests = [goal.current, goal.value].map((image) => parseImage(String(image)).digest);
+  return !digests.includes("") && textOf(leaf) === digests[0] && !siblings.has("tag");
+}
+
+function valueMatch(leaf: Leaf, goal: Goal): Found | null {
+  const text = textOf(leaf);
+  if (goal.kind === "replicas") {
+    const isReplicas = /replica|instances/i.test(leaf.labels.slice(-2).join());
+    const isCount = isReplicas || /count$|size$|scale$/i.test(keyOf(leaf));
+    const isSet = isCount && text === String(goal.current);
+    return isSet || (text === "" && /replica(s|Count)$/i.test(keyOf(leaf)))
+      ? only(leaf, likeOld(leaf, goal.value), isReplicas ? 4 : 0)
+      : null;
+  }
+  return goal.current !== undefined && text === String(goal.current) ? only(leaf, likeOld(leaf, goal.value), 0) : null;
+}
+
+/** Keeps the scalar's type: a parameter is a text, and a template may quote a number. */
+export function likeOld({ node }: Leaf, value: Value): Value {
+  if (typeof node.value === "string" && node.value !== "") return String(value);
+  if (typeof node.value === "number" && /^(0|[1-9]\d{0,5})$/.test(String(value))) return Number(value);
+  if (typeof node.value === "boolean" && /^(true|false)$/.test(String(value))) return String(value) === "true";
+  return value;
+}

@@ -1,0 +1,79 @@
+// Says which files an app reads, and which it may read where the renderer can't list them.
+import { readdir } from "node:fs/promises";
+import { dirname, join, normalize, relative } from "node:path/posix";
+import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
+import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
+import type { RenderedApp, RenderInput } from "../../../core/ports/rendering.ts";
+import { readInTree } from "./sources.ts";
+
+export const isWithin = (path: string, folder: string): boolean =>
+  folder === "." || path === folder || path.startsWith(`${folder}/`);
+
+export const reads = (inputs: readonly RenderInput[], file: string): boolean =>
+  inputs.some(({ path, role }) => (role === "folder" ? isWithin(file, cleaned(path)) : path === file));
+
+const cleaned = (path: string): string => normalize(`./${path}`).replace(/\/$/, "");
+
+const sourcesOf = ({ object }: RenderedApp): readonly Json[] =>
+  [at(object, "spec", "source") ?? [], listAt(object, "spec", "sources")].flat();
+
+/** The folders that the app's definition names. */
+export function foldersOf(app: RenderedApp): readonly string[] {
+  const { object } = app;
+  if (textAt(object, "kind") === "Kustomization") return [cleaned(textAt(object, "spec", "path"))];
+  if (textAt(object, "kind") === "HelmRelease") return [cleaned(textAt(object, "spec", "chart", "spec", "chart"))];
+  const hasFiles = (source: Json) =>
+    textAt(source, "path") !== "" || textAt(source, "ref") + textAt(source, "chart") === "";
+  return sourcesOf(app)
+    .filter(hasFiles)
+    .map((source) => cleaned(textAt(source, "path")));
+}
+
+/** All that the app can reach: its folders, the paths in its definition, and every `../` and link in those, to any depth. */
+export async function possibleInputs(directory: string, app: RenderedApp): Promise<readonly RenderInput[]> {
+  const folders = foldersOf(app);
+  const words = JSON.stringify(at(app.object, "spec") ?? null).match(/[\w$./-]+/g) ?? [];
+  const named = words
+    .filter((word) => /\w.*\/|\/.*\w|\.ya?ml$/.test(word) && !word.startsWith("//"))
+    .map((word) => word.replace(/^\$[\w-]+/, ""));
+  const start = [
+    ...folders,
+    ...named.flatMap((word) => [".", ...folders].map((folder) => cleaned(join(folder, word)))),
+  ];
+  return (await reachedFrom(directory, start)).map((path) => ({ path, role: "folder" }));
+}
+
+const maxFiles = 5_000;
+const upwards = /(?:\.\.\/)+[\w./@+-]*|(?<![\w./])\.\.(?![\w./])/g;
+
+async function reachedFrom(directory: string, start: readonly string[]): Promise<readonly string[]> {
+  const reached = new Set(start.filter((path) => !path.startsWith("..")));
+  const seen = new Set<string>();
+  for (const path of reached) {
+    const files = [path, ...(await filesIn(directory, path))].filter((file) => !seen.has(file));
+    for (const file of files) seen.add(file);
+    if (seen.size > maxFiles) return ["."];
+    const found = await mapConcurrently(files, 8, (file) => referencesIn(directory, file));
+    for (const next of found.flat()) if (!next.startsWith("..")) reached.add(next);
+  }
+  return [...reached];
+}
+
+async function referencesIn(directory: string, path: string): Promise<readonly string[]> {
+  const file = await readInTree(directory, path);
+  if (file === null || /\.md$/i.test(path)) return [];
+  const text = file.bytes.toString("utf8");
+  // A variable may complete the path, so only its whole folders count.
+  const whole = ({ 0: found, index }: RegExpExecArray) =>
+    /[{$*]/.test(text[index + found.length] ?? "") ? found.replace(/[^/]*$/, "") : found;
+  return [file.realPath, ...[...text.matchAll(upwards)].map((found) => cleaned(join(dirname(path), whole(found))))];
+}
+
+/** Empty for what is no folder. */
+export async function filesIn(directory: string, folder: string): Promise<readonly string[]> {
+  const entries = await readdir(join(directory, folder), { recursive: true, withFileTypes: true }).catch(() => []);
+  return entries
+    .filter((entry) => !entry.isDirectory())
+    .map((entry) => relative(directory, join(entry.parentPath, entry.name)))
+    .toSorted();
+}

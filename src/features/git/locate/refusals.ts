@@ -1,0 +1,85 @@
+// Says why no place in the repository is changed, and how the configuration can name one.
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
+import type { Candidate } from "./candidate.ts";
+import type { Goal } from "./goal.ts";
+import { dottedPath } from "./leaves.ts";
+import type { Search } from "./wanted.ts";
+
+export interface Rejected {
+  readonly candidate: Candidate;
+  /** Completes "The edit …". */
+  readonly says: string;
+  /** The value is known to come from there. */
+  readonly setsField: boolean;
+}
+
+const maxShown = 5;
+
+const workloadName = ({ workload }: Search): string => `${workload.kind} ${workload.namespace}/${workload.name}`;
+
+function fieldName(goal: Goal, search: Search): string {
+  const steps = goal.path.map((step) => (typeof step === "object" ? step.name : step));
+  const field = goal.kind === "other" ? steps.slice(-3).join(".") : `the ${goal.kind}`;
+  return `${field} of ${workloadName(search)}`;
+}
+
+function placeName({ input, document, path }: Candidate, { app, parent }: Search): string {
+  if ((input.isParents ? parent : app)?.title === null) return "a file of an app that you can't read";
+  return oneLine(`${input.path} at ${dottedPath(document, path)}`, 200);
+}
+
+function hintFor(goal: Goal): string {
+  if (goal.kind === "other") return "Make this change in the repository yourself.";
+  return `Make this change in the repository yourself, or ask an admin to name the file and the path under the repository's \`places\` in the configuration.`;
+}
+
+export const alreadySo = (search: Search): Refusal =>
+  refuse("already-so", `Git already has this for ${workloadName(search)}.`, "If the cluster differs, sync the app.");
+
+export function notRendered(search: Search, count: number): Refusal {
+  const says = count === 0 ? "does not render" : "renders more than one";
+  const message = `The app ${says} ${workloadName(search)} from the head of its branch.`;
+  return refuse("no-place-in-git", message, "Make this change in the repository yourself.");
+}
+
+/** The renderer's message may name the app's files. */
+export const renderFailed = (search: Search, refusal: Refusal): Refusal =>
+  search.app.title !== null
+    ? refusal
+    : refuse(
+        refusal.code,
+        `The app of ${workloadName(search)} can't be rendered.`,
+        "Ask somebody who can read the app to try it.",
+      );
+
+export function noPlace(search: Search, goal: Goal, rejected: readonly Rejected[], note: string): Refusal {
+  const likely = rejected.filter(({ setsField }) => setsField);
+  const shown = likely.length > 0 ? likely : rejected.filter(({ candidate }) => candidate.tier !== "guess");
+  const lines = [
+    ...new Set(shown.map(({ candidate, says }) => `An edit of ${placeName(candidate, search)} ${oneLine(says, 200)}.`)),
+  ];
+  const more = lines.length > maxShown ? [`There are ${lines.length - maxShown} more candidates.`] : [];
+  const message = [
+    `No place in Git changes only ${fieldName(goal, search)}.`,
+    note,
+    ...lines.slice(0, maxShown),
+    ...more,
+  ];
+  return refuse("no-place-in-git", message.filter(Boolean).join(" "), hintFor(goal));
+}
+
+export function severalPlaces(search: Search, goal: Goal, both: readonly Candidate[]): Refusal {
+  const places = both.map((one) => placeName(one, search)).join(", and ");
+  return refuse("no-place-in-git", `Two places in Git can set ${fieldName(goal, search)}: ${places}.`, hintFor(goal));
+}
+
+export function automated(search: Search, goal: Goal, by: string, candidate: Candidate | null): Refusal {
+  const where = candidate === null ? "" : ` in ${placeName(candidate, search)}`;
+  const message = `${by} sets ${fieldName(goal, search)}${where}, and would revert a commit.`;
+  return refuse(
+    "owner-reverts",
+    message,
+    "Change which versions the automation chooses, or turn it off for this image.",
+  );
+}

@@ -1,0 +1,92 @@
+// Reads the files of the repository that may hold a value, and keeps the edits made to them so far.
+import { isUtf8 } from "node:buffer";
+import { readFile, realpath, stat } from "node:fs/promises";
+import { join } from "node:path";
+import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
+import { applySplices, type Splice } from "../../../core/records/git.ts";
+import { nodeAt, textIn } from "./leaves.ts";
+import type { Search } from "./wanted.ts";
+
+export interface Source {
+  readonly path: string;
+  readonly text: string;
+  readonly documents: readonly YamlNode[];
+  /** Why the bot never changes the file: "is encrypted". */
+  readonly locked: string | null;
+}
+
+export interface EditedFile {
+  readonly before: Source;
+  readonly splices: readonly Splice[];
+  readonly text: string;
+}
+
+/** By path. */
+export type Edits = ReadonlyMap<string, EditedFile>;
+
+const maxFileBytes = 5 * 2 ** 20;
+
+/** null for what is no file of the tree, or is too large. */
+export async function readInTree(directory: string, path: string): Promise<{ bytes: Buffer; realPath: string } | null> {
+  try {
+    const [root, real] = await Promise.all([realpath(directory), realpath(join(directory, path))]);
+    const found = real.startsWith(`${root}/`) ? await stat(real) : null;
+    if (found === null || !found.isFile() || found.size > maxFileBytes) return null;
+    return { bytes: await readFile(real), realPath: real.slice(root.length + 1) };
+  } catch {
+    return null;
+  }
+}
+
+/** Parsing costs most, so a file that lacks all of `needles` is left out. */
+export async function readSource(
+  search: Search,
+  path: string,
+  edits: Edits,
+  needles: readonly string[],
+): Promise<Source | null> {
+  const file = await readInTree(search.trees[0].directory, path);
+  const text = edits.get(path)?.text ?? file?.bytes.toString("utf8") ?? "";
+  if (file === null || !needles.some((needle) => text.includes(needle))) return null;
+  const documents = await search.manifests.outline(text);
+  if (documents === null) return null;
+  const reasons = [
+    documents.some(isEncrypted) && "is encrypted",
+    file.realPath !== path && "is a link",
+    !isUtf8(file.bytes) && "is not UTF-8",
+  ];
+  return { path, text, documents, locked: reasons.find((reason) => reason !== false) ?? null };
+}
+
+/** The checksum of SOPS also covers the values that it leaves readable. */
+const isEncrypted = (document: YamlNode): boolean =>
+  nodeAt(document, "sops")?.kind === "map" || textIn(document, "kind") === "SealedSecret";
+
+/** `splices` refer to `source`, which has the earlier edits. */
+export function withEdit(edits: Edits, source: Source, splices: readonly Splice[]): Edits {
+  const earlier = edits.get(source.path);
+  const before = earlier?.before ?? source;
+  const all = splices.reduceRight(composed, earlier?.splices ?? []);
+  return new Map(edits).set(source.path, { before, splices: all, text: applySplices(before.text, all) });
+}
+
+/** Adds a splice of the edited text to the splices of the original. Those that it touches become one with it. */
+function composed(earlier: readonly Splice[], next: Splice): readonly Splice[] {
+  let shift = 0;
+  const placed = earlier.map((splice) => {
+    const start = splice.offset + shift;
+    shift += splice.text.length - splice.length;
+    return { splice, start, end: start + splice.text.length, shiftAfter: shift };
+  });
+  const end = next.offset + next.length;
+  const left = placed.filter((one) => one.end < next.offset);
+  const right = placed.filter((one) => one.start > end);
+  const touched = placed.slice(left.length, placed.length - right.length);
+  const [first, last] = [touched[0], touched.at(-1)];
+  const head = first?.splice.text.slice(0, Math.max(next.offset - first.start, 0)) ?? "";
+  const tail = last?.splice.text.slice(end - last.start) ?? "";
+  const offset = next.offset - head.length - (left.at(-1)?.shiftAfter ?? 0);
+  const length = end + tail.length - ((last ?? left.at(-1))?.shiftAfter ?? 0) - offset;
+  const merged = { offset, length, text: head + next.text + tail };
+  return [...left.map(({ splice }) => splice), merged, ...right.map(({ splice }) => splice)];
+}
