@@ -29,10 +29,10 @@ export function goalOf(field: WantedField, workload: KubeObject): Goal {
 }
 
 export function pathIn(object: KubeObject, field: WantedField): Path {
-  return field.path.reduce<Path>((path, step) => {
-    if (typeof step !== "object") return [...path, step];
-    return [...path, listAt(object, ...path).findIndex((item) => textAt(item, "name") === step.name)];
-  }, []);
+  const path: (string | number)[] = [];
+  const indexOf = (name: string) => listAt(object, ...path).findIndex((item) => textAt(item, "name") === name);
+  for (const step of field.path) path.push(typeof step === "object" ? indexOf(step.name) : step);
+  return path;
 }
 
 export const valueIn = (object: KubeObject, field: WantedField): Json | undefined =>
