@@ -5,7 +5,7 @@ import { canonicalJson } from "../../src/core/json/digest.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
 import { hasSeveralSources, revisionOf } from "../../src/kubernetes/gitops/argo-history.ts";
 import { checkSyncWindows } from "../../src/kubernetes/gitops/sync-windows.ts";
-import { headOf, type Installation, isHook, manifestsOf, resourceOf } from "./argo-manifests.ts";
+import { headOf, hostedOf, type Installation, isHook, manifestsOf, resourceOf } from "./argo-manifests.ts";
 import { type GitOpsContext, timestamp } from "./context.ts";
 
 type World = GitOpsContext & { readonly argo: Installation };
@@ -15,7 +15,7 @@ export async function argoRound(context: GitOpsContext, argo: Installation): Pro
   for (const namespace of [argo.namespace, ...(argo.appNamespaces ?? [])]) {
     const path = `/apis/argoproj.io/v1alpha1/namespaces/${namespace}/applications`;
     for (const app of listAt(await world.get(path), "items").filter(isJsonObject)) {
-      const patch = await (app.operation === undefined ? compare(world, app) : operate(world, app));
+      const patch = await (app.operation === undefined ? refresh(world, app) : operate(world, app));
       if (patch !== null) await world.update(`${path}/${textAt(app, "metadata", "name")}`, app, patch);
     }
   }
@@ -39,7 +39,8 @@ async function operate(world: World, app: JsonObject): Promise<JsonObject | null
   const state = mapAt(app, "status", "operationState");
   // As `setOperationState` does up to Argo CD 3.5, this merge patch keeps every field of the last operation that the new one lacks.
   if (state.phase !== "Running" && state.phase !== "Terminating") {
-    const started = { operation: mapAt(app, "operation"), phase: "Running", startedAt: timestamp(), finishedAt: null };
+    const cleared = { finishedAt: null, syncResult: null };
+    const started = { operation: mapAt(app, "operation"), phase: "Running", startedAt: timestamp(), ...cleared };
     // The first pass finds no state that says who started the sync, and takes it for an automatic one.
     const isHeld = state.phase === undefined && (await isBlocked(world, app, "automatic"));
     return { status: { operationState: { ...started, ...(isHeld && { message: blocked }) } } };
@@ -106,13 +107,28 @@ async function syncOnce(world: World, app: JsonObject): Promise<JsonObject | nul
       : { source: mapAt(app, "spec", "source") }),
     deployStartedAt: textAt(state, "startedAt"),
     deployedAt: ended.finishedAt,
+    initiatedBy: mapAt(operation, "initiatedBy"),
   };
   // A self-heal syncs single resources, which leaves no history.
   const isPartial = only.length > 0;
+  const syncResult = { ...synced, resources: (chosen ?? []).map((one) => ({ ...resourceOf(one), status: "Synced" })) };
+  if (at(operation, "initiatedBy", "automated") !== true) hostedOf(world.argo, app)?.refresh?.();
   return {
     operation: null,
-    status: { operationState: { ...ended, phase: "Succeeded" }, history: isPartial ? history : [...history, entry] },
+    status: {
+      operationState: { ...ended, phase: "Succeeded", syncResult },
+      history: isPartial ? history : [...history, entry],
+    },
   };
+}
+
+const refreshAnnotation = "argocd.argoproj.io/refresh";
+
+/** The controller removes the annotation that asked for the comparison. */
+async function refresh(world: World, app: JsonObject): Promise<JsonObject | null> {
+  if (at(app, "metadata", "annotations", refreshAnnotation) === undefined) return compare(world, app);
+  hostedOf(world.argo, app)?.refresh?.();
+  return { ...(await compare(world, app)), metadata: { annotations: { [refreshAnnotation]: null } } };
 }
 
 async function compare(world: World, app: JsonObject): Promise<JsonObject | null> {

@@ -3,6 +3,7 @@
 import { type JsonObject, listAt, mapAt, textAt } from "../../src/core/json/json.ts";
 import { sourcesOf } from "../../src/kubernetes/gitops/argo-history.ts";
 import { type Commit, marked } from "./context.ts";
+import { type HostedRepository, objectsIn } from "./hosted.ts";
 
 /** By path, oldest commit first. The fake runs no Helm: a chart's objects are listed under the path of its values file. */
 type ArgoRepository = Readonly<
@@ -17,7 +18,12 @@ export interface Installation {
   /** `application.instanceLabelKey`, if it tracks by label. */
   readonly trackingLabel?: string;
   readonly repository: ArgoRepository;
+  /** Applications with its address follow it instead. */
+  readonly hosted?: HostedRepository;
 }
+
+export const hostedOf = ({ hosted }: Installation, app: JsonObject): HostedRepository | undefined =>
+  hosted?.url === textAt(app, "spec", "source", "repoURL") ? hosted : undefined;
 
 /** The path that decides the objects, and which source's revision it is read at. */
 function contentOf(app: JsonObject): { readonly path: string; readonly index: number } {
@@ -28,13 +34,20 @@ function contentOf(app: JsonObject): { readonly path: string; readonly index: nu
 }
 
 /** One for each source. Empty if the repository lacks the path. */
-export function headOf({ repository }: Installation, app: JsonObject): readonly string[] {
-  const head = repository[contentOf(app).path]?.at(-1);
-  return head === undefined ? [] : sourcesOf(app.spec).map(() => head.revision);
+export function headOf(argo: Installation, app: JsonObject): readonly string[] {
+  const head =
+    hostedOf(argo, app)?.resolve(textAt(app, "spec", "source", "targetRevision")) ??
+    argo.repository[contentOf(app).path]?.at(-1)?.revision;
+  return head === undefined ? [] : sourcesOf(app.spec).map(() => head);
 }
 
 /** null: there is no such commit. */
 export function manifestsOf(argo: Installation, app: JsonObject, revisions: readonly string[]): JsonObject[] | null {
+  const hosted = hostedOf(argo, app);
+  if (hosted !== undefined) {
+    const commit = revisions[0] === undefined ? null : hosted.resolve(revisions[0]);
+    return commit === null ? null : objectsIn(hosted.filesAt(commit), app).map((one) => tracked(argo, app, one));
+  }
   const { path, index } = contentOf(app);
   const commit = argo.repository[path]?.find(({ revision }) => revision === revisions[index]);
   if (commit === undefined) return null;

@@ -19,9 +19,9 @@ export type Repository = Readonly<Record<string, readonly Commit[]>>;
 
 export const timestamp = (): string => `${new Date().toISOString().slice(0, 19)}Z`;
 
-/** For kinds of a named group whose plural ends in a plain s. */
+/** For namespaced kinds whose plural ends in a plain s. */
 const objectPath = (one: JsonObject): string =>
-  `/apis/${one.apiVersion}/namespaces/${textAt(one, "metadata", "namespace")}/${textAt(one, "kind").toLowerCase()}s/${textAt(one, "metadata", "name")}`;
+  `/${one.apiVersion === "v1" ? "api" : "apis"}/${one.apiVersion}/namespaces/${textAt(one, "metadata", "namespace")}/${textAt(one, "kind").toLowerCase()}s/${textAt(one, "metadata", "name")}`;
 
 export type GitOpsContext = Awaited<ReturnType<typeof openGitOpsContext>>;
 
@@ -53,7 +53,10 @@ export async function openGitOpsContext(kubeconfig: string, repository: Reposito
     async update(path: string, seen: JsonObject, patch: JsonObject): Promise<void> {
       const complaint = await send(
         path,
-        { ...patch, metadata: { resourceVersion: textAt(seen, "metadata", "resourceVersion") } },
+        {
+          ...patch,
+          metadata: { ...mapAt(patch, "metadata"), resourceVersion: textAt(seen, "metadata", "resourceVersion") },
+        },
         {},
       );
       if (complaint !== null) throw new Error(complaint);
