@@ -115,6 +115,7 @@ export const slowFiles: readonly string[] = [
   "test/core/digest.test.ts",
   "test/core/route.test.ts",
   "test/core/secrets.test.ts",
+  "test/demo/argo-follows.test.ts",
   "test/demo/cluster/demo-seed.test.ts",
   "test/demo/cluster/rollouts.test.ts",
   "test/demo/demo.test.ts",
