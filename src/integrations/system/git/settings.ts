@@ -17,7 +17,7 @@ const place = s.object("Where one value of one workload is written.", ["workload
 });
 
 const repository = s.object("One repository.", ["name"], {
-  name: matching("^[\\w-][\\w.-]*(/(?!\\.+(/|$))[\\w.-]+)+$", "acme/deploy")("OWNER/NAME, or GitLab's full path."),
+  name: matching("^[\\w-][\\w.-]*(/\\.*[\\w-][\\w.-]*)+$", "acme/deploy")("OWNER/NAME, or GitLab's full path."),
   delivery: s.choice(["commit", "pullRequest"])("A commit to the branch, or a pull request that the bot merges.", {
     default: "pullRequest",
   }),
