@@ -3,6 +3,7 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { features } from "../../src/app/features.ts";
+import { lazyRenderer } from "../../src/app/renderer.ts";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { hashRecord } from "../../src/audit/chain.ts";
 import { verbs } from "../../src/commands/index.ts";
@@ -92,6 +93,7 @@ export async function openBenchDispatch(
     log: silent,
     clusters: given.clusters ?? noClusters,
     manifests,
+    renderer: lazyRenderer(noSystems, systemClock),
     people,
     identity: noIdentity,
     health: { parts: () => [] },

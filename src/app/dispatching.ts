@@ -29,6 +29,7 @@ import { features } from "./features.ts";
 import type { OpenedIdentity } from "./identity.ts";
 import type { LiveSystems } from "./live.ts";
 import type { Opening } from "./opened.ts";
+import { lazyRenderer } from "./renderer.ts";
 import type { ReplicaSync } from "./replica-sync.ts";
 
 export async function openDispatch(
@@ -65,6 +66,8 @@ export async function openDispatch(
   const people = peopleWithOnCall(withDelegations(identity.people, { store: record.store, clock }), onCall, clock);
   const manifests = openManifests(manifestLimits(config));
   closing.add(() => manifests.close());
+  const renderer = lazyRenderer(systems, clock);
+  closing.add(() => renderer.close());
   const dispatch: Dispatch = makeDispatch(
     {
       store: record.store,
@@ -72,6 +75,7 @@ export async function openDispatch(
       random,
       log,
       manifests,
+      renderer,
       config,
       inForce,
       policy: rules,

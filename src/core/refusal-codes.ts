@@ -46,6 +46,7 @@ export const refusalCodes = {
   "contains-credential": "The text seems to contain a credential.",
   "slow-manifest": "Reading the manifest took too long.",
   "unreadable-file": "The file can't be fetched, or is not text.",
+  "cannot-render": "The bot can't render an app of Argo CD or Flux as its controller would.",
   // Who
   "not-a-member": "Guests, bots, deactivated and foreign accounts can't request or approve.",
   "shared-channel": "The bot does nothing in channels that are shared with other organisations.",

@@ -19,6 +19,7 @@ import type { Manifests } from "../core/ports/manifests.ts";
 import type { OnCall } from "../core/ports/on-call.ts";
 import type { People } from "../core/ports/people.ts";
 import type { PolicyFile } from "../core/ports/policy-file.ts";
+import type { Renderer } from "../core/ports/rendering.ts";
 import type { AuditView } from "../core/ports/requests.ts";
 import type { Spans } from "../core/ports/spans.ts";
 import type { Statements } from "../core/ports/statements.ts";
@@ -40,6 +41,7 @@ export interface Deps {
   readonly log: Log;
   readonly clusters: Clusters;
   readonly manifests: Manifests;
+  readonly renderer: Renderer;
   readonly people: People;
   readonly identity: Identity;
   /** The health of the bot's own components. */

@@ -54,6 +54,14 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "integrations/s3": ["core", "integrations/https", "integrations/cloud"],
   "integrations/kubernetes": ["core", "kubernetes", "integrations/https", "integrations/cloud"],
   "integrations/yaml": ["core", "kubernetes"],
+  // It parses YAML and checks charts as the rest of the bot does.
+  "integrations/rendering": [
+    "core",
+    "kubernetes",
+    "integrations/https",
+    "integrations/yaml",
+    "integrations/kubernetes/helm",
+  ],
   "integrations/system": ["core", "integrations/https", "integrations/cloud", "integrations/nats/broker.ts"],
   ...Object.fromEntries(systems.map(({ name }) => [`integrations/${name}`, system])),
   // It finds the series of a workload by the names of its pods.

@@ -15,6 +15,8 @@ export interface ChartArchive {
 }
 
 export interface ChartSource {
+  /** As it is configured. Apps and charts name their repositories by it. */
+  readonly url?: string;
   /** Whether the configuration lets this chart come from there. */
   offers(name: string): boolean;
   /** Downloads what has that version now. null: it has none, or none that the bot may see. */

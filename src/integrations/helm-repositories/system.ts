@@ -41,6 +41,7 @@ export const system = defineSystem<Repository, Settings>({
 function open(api: JsonApi, { url = "", charts }: Settings): Repository {
   const protocol = () => (url.startsWith("oci:") ? import("./registry.ts") : import("./repository.ts"));
   return {
+    url,
     offers: (name) => charts?.includes(name) ?? true,
     fetch: async (chart, manifests) => (await protocol()).fetchChart(api, chart, manifests),
     examine: async () => (await protocol()).examine(api),

@@ -1,0 +1,97 @@
+// Renders an Application as Argo CD's repo server does: reposerver/repository/repository.go of version 3.5.
+import { posix } from "node:path";
+import { isJsonObject, type Json, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
+import { exactVersion } from "../chart.ts";
+import { unpack } from "../downloads.ts";
+import { type Files, joinInside } from "../files.ts";
+import { kustomizationFile } from "../kustomize.ts";
+import { inNamespace, lastOfEach } from "../objects.ts";
+import { cannot, checkKeys, isEmpty, unsupported } from "../refused.ts";
+import { blockRender, textsAt, treeOf, type Work } from "../work.ts";
+import { renderDirectory } from "./directory.ts";
+import { renderHelm } from "./helm.ts";
+import { renderKustomize } from "./kustomize.ts";
+import { instanceName, type Source, sourceTree } from "./source.ts";
+
+const specFields = "source sources destination project syncPolicy ignoreDifferences info revisionHistoryLimit";
+const sourceFields = "repoURL path targetRevision helm kustomize directory chart ref name";
+const renderers = { helm: renderHelm, kustomize: renderKustomize, directory: renderDirectory } as const;
+type Tool = keyof typeof renderers;
+
+export async function renderApplication(work: Work): Promise<readonly KubeObject[]> {
+  const app = work.job.app.object;
+  if (!isEmpty(mapAt(app, "spec").sourceHydrator)) throw unsupported("sourceHydrator");
+  blockRender(work, checkKeys(mapAt(app, "spec"), specFields, "the Application"));
+  const tools = [textAt(app, "status", "sourceType"), ...textsAt(app, "status", "sourceTypes")];
+  // Argo CD also finds plugins by itself, and then only the status tells.
+  if (tools.includes("Plugin")) throw unsupported("config management plugins");
+  const rendered: (readonly KubeObject[])[] = [];
+  // A later source overrides an earlier one, so its inputs come first.
+  for (const [index, spec] of [...sourcesOf(app.spec).entries()].toReversed()) {
+    const isOnlyRef = textAt(spec, "ref") !== "" && textAt(spec, "path") === "" && textAt(spec, "chart") === "";
+    if (isOnlyRef) continue;
+    const source = await openSource(work, spec, index);
+    if (isJsonObject(source.spec.plugin)) throw unsupported("config management plugins");
+    blockRender(work, checkKeys(source.spec, sourceFields, "the Application's source"));
+    rendered.unshift(await renderers[await toolOf(source)](work, source));
+  }
+  return lastOfEach(inNamespace(rendered.flat(), textAt(app, "spec", "destination", "namespace"), app));
+}
+
+async function openSource(work: Work, given: JsonObject, index: number): Promise<Source> {
+  const isChart = textAt(given, "chart") !== "";
+  const folder = isChart ? "." : joinInside(".", textAt(given, "path"));
+  const tree = isChart ? await chartOf(work, given, index) : treeOf(work, ...sourceTree(given));
+  const files = work.isRendering || (await tree?.find(folder))?.kind === "folder" ? tree : null;
+  const names = [".argocd-source.yaml", `.argocd-source-${instanceName(work.job.app.object)}.yaml`];
+  const paths = names.map((name) => posix.join(folder, name));
+  for (const path of paths.toReversed()) await files?.use(path, "other");
+  let spec = given;
+  for (const path of paths) {
+    if (files === null || (await files.find(path))?.kind !== "file") continue;
+    const {
+      repoURL,
+      path: _path,
+      targetRevision,
+      chart,
+      ...overrides
+    } = await work.yaml.map(await files.text(path), path);
+    spec = mapAt(mergePatch(spec, overrides));
+  }
+  return { spec, files, folder };
+}
+
+async function chartOf(work: Work, spec: JsonObject, index: number): Promise<Files | null> {
+  if (!work.isRendering) return null;
+  const [[url, wanted], name] = [sourceTree(spec), textAt(spec, "chart")];
+  const sync = mapAt(work.job.app.object, "status", "sync");
+  const compared = sourcesOf(sync.comparedTo)[index];
+  const isCurrent = compared === undefined || textAt(compared, "targetRevision") === wanted;
+  const version = exactVersion(
+    name,
+    wanted,
+    isCurrent ? textAt(sync, "revisions", index) || textAt(sync, "revision") : "",
+  );
+  return unpack(await work.downloads.chart({ url, name, version }, work.job.cluster.name), `chart ${name}`);
+}
+
+/** RFC 7386 */
+function mergePatch(target: Json | undefined, patch: Json): Json {
+  if (!isJsonObject(patch)) return patch;
+  const merged = new Map(Object.entries(mapAt(target)));
+  for (const [key, value] of Object.entries(patch))
+    if (value === null) merged.delete(key);
+    else merged.set(key, mergePatch(merged.get(key), value));
+  return Object.fromEntries(merged);
+}
+
+/** A kustomization beside a Chart.yaml wins: util/app/discovery. */
+async function toolOf({ spec, files, folder }: Source): Promise<Tool> {
+  const [named, second] = (["helm", "kustomize", "directory"] as const).filter((tool) => !isEmpty(spec[tool]));
+  if (second !== undefined) throw cannot(`its source has settings for both ${named} and ${second}`);
+  if (named !== undefined || files === null) return named ?? "helm";
+  if ((await kustomizationFile(files, folder)) !== null) return "kustomize";
+  return (await files.list(folder)).has("Chart.yaml") ? "helm" : "directory";
+}

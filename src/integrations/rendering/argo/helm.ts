@@ -1,0 +1,97 @@
+// Renders an Application's chart with its values and parameters, as Argo CD does: util/helm/cmd.go.
+import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
+import { copyChart } from "../chart.ts";
+import { type Files, joinInside } from "../files.ts";
+import { helmTemplate } from "../helm.ts";
+import { objectsIn } from "../objects.ts";
+import { addCopy } from "../program.ts";
+import { checkKeys, unsupported } from "../refused.ts";
+import { blockRender, textsAt, treeOf, type Work } from "../work.ts";
+import { expand, type Source, sourceTree } from "./source.ts";
+
+const fields = `valueFiles ignoreMissingValueFiles values valuesObject parameters fileParameters releaseName namespace
+  version passCredentials kubeVersion apiVersions skipCrds skipTests skipSchemaValidation`;
+
+interface FileAt {
+  readonly files: Files;
+  readonly path: string;
+}
+
+export async function renderHelm(work: Work, source: Source): Promise<readonly KubeObject[]> {
+  const { files, folder } = source;
+  const { app, cluster } = work.job;
+  const settings = mapAt(source.spec, "helm");
+  blockRender(work, checkKeys(settings, fields, "the Application's helm"));
+  const setFiles = listAt(settings, "fileParameters").map((one) => ({
+    name: textAt(one, "name"),
+    file: fileAt(work, source, textAt(one, "path")),
+  }));
+  for (const { file } of setFiles) await file?.files.use(file.path, "other");
+  const valueFiles = await valueFilesOf(work, source);
+  for (const file of valueFiles.toReversed()) await file.files.use(file.path, "values");
+  const copies = files === null ? null : await copyChart(work, { files, folder });
+  if (copies === null || !work.isRendering) return [];
+  const flags = [...flagsOf(settings), ...parametersOf(work, source)];
+  for (const [index, { name, file }] of setFiles.entries()) {
+    // With these, the name could tell Helm to read another file.
+    if (/[=,]/.test(name) || file === null) throw unsupported(`the file parameter “${name}”`);
+    addCopy(copies, `parameters/${index}`, await file.files.read(file.path));
+    flags.push(`--set-file=${name}=parameters/${index}`);
+  }
+  const values: (string | Buffer)[] = [];
+  for (const file of valueFiles) values.push(await file.files.read(file.path));
+  values.push(settings.valuesObject ? JSON.stringify(settings.valuesObject) : textAt(settings, "values"));
+  const apiVersions = textsAt(settings, "apiVersions");
+  const documents = await helmTemplate(work, {
+    name: textAt(settings, "releaseName") || textAt(app.object, "metadata", "name"),
+    namespace: textAt(settings, "namespace") || textAt(app.object, "spec", "destination", "namespace"),
+    kubeVersion: /\d+\.\d+(?:\.\d+)?/.exec(textAt(settings, "kubeVersion") || cluster.version)?.[0] ?? "",
+    apiVersions: apiVersions.length > 0 ? apiVersions : cluster.apiVersions,
+    copies,
+    values,
+    flags,
+  });
+  return objectsIn(work, documents);
+}
+
+const flagsOf = ({ skipCrds, skipTests, skipSchemaValidation }: JsonObject): readonly string[] => [
+  ...(skipCrds === true ? [] : ["--include-crds"]),
+  ...(skipTests === true ? ["--skip-tests"] : []),
+  ...(skipSchemaValidation === true ? ["--skip-schema-validation"] : []),
+];
+
+function parametersOf(work: Work, source: Source): readonly string[] {
+  return listAt(source.spec, "helm", "parameters").map((one) => {
+    const value = expand(work, source, String(mapAt(one).value ?? ""));
+    const escaped = /^\{.*\}$/s.test(value) ? value : value.replaceAll(/(?<!\\),/g, "\\,");
+    return `--set${mapAt(one).forceString === true ? "-string" : ""}=${textAt(one, "name")}=${escaped}`;
+  });
+}
+
+/** A file that is listed twice counts at its first place. */
+async function valueFilesOf(work: Work, source: Source): Promise<readonly FileAt[]> {
+  const settings = mapAt(source.spec, "helm");
+  const found: FileAt[] = [];
+  for (const text of textsAt(settings, "valueFiles")) {
+    await work.step();
+    const file = fileAt(work, source, text);
+    if (file === null || found.some(({ files, path }) => files === file.files && path === file.path)) continue;
+    if (/[*?[]/.test(file.path)) throw unsupported(`the pattern “${text}” in valueFiles`);
+    if (settings.ignoreMissingValueFiles !== true || (await file.files.find(file.path)) !== null) found.push(file);
+  }
+  return found;
+}
+
+/** `$NAME/` means the root of the source with that `ref`, and `/` the root of its own. */
+function fileAt(work: Work, source: Source, text: string): FileAt | null {
+  // helm-secrets names the files that it decrypts like this, too.
+  if (/^[a-z][a-z\d+.-]*:/i.test(text)) throw unsupported(`the address ${text} as a values file`);
+  const [first = "", ...rest] = text.split("/");
+  const named = sourcesOf(work.job.app.object.spec).find((one) => textAt(one, "ref") !== "" && `$${one.ref}` === first);
+  const files = named === undefined ? source.files : treeOf(work, ...sourceTree(named));
+  if (files === null) return null;
+  const path = expand(work, source, named === undefined ? text : `/${rest.join("/")}`);
+  return { files, path: path.startsWith("/") ? joinInside(".", `.${path}`) : joinInside(source.folder, path) };
+}

@@ -1,0 +1,86 @@
+// Adds an Application's overrides to its kustomization, as Argo CD does with `kustomize edit`: util/kustomize/kustomize.go.
+import { type Json, type JsonObject, listAt, mapAt, mapValues, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { joinInside } from "../files.ts";
+import { kustomize, readKustomization } from "../kustomize.ts";
+import { objectsIn } from "../objects.ts";
+import { cannot, checkKeys, isEmpty } from "../refused.ts";
+import { blockRender, textsAt, type Work } from "../work.ts";
+import { expand, type Source } from "./source.ts";
+
+const fields = `namePrefix nameSuffix namespace images replicas patches components ignoreMissingComponents commonLabels
+  forceCommonLabels labelWithoutSelector labelIncludeTemplates commonAnnotations forceCommonAnnotations
+  commonAnnotationsEnvsubst kubeVersion apiVersions`;
+
+export async function renderKustomize(work: Work, source: Source): Promise<readonly KubeObject[]> {
+  const { files, folder } = source;
+  if (files === null) return [];
+  const settings = mapAt(source.spec, "kustomize");
+  blockRender(work, checkKeys(settings, fields, "the Application's kustomize"));
+  const own = await readKustomization(work, files, folder);
+  if (own === null) throw cannot(`${folder} has no kustomization.yaml`);
+  const components = new Set(textsAt(own, "components"));
+  for (const one of textsAt(settings, "components"))
+    if (settings.ignoreMissingComponents !== true || (await files.find(joinInside(folder, one))) !== null)
+      components.add(one);
+  const fill = (text: Json): string => expand(work, source, String(text));
+  const added = Object.entries({
+    namePrefix: settings.namePrefix,
+    nameSuffix: settings.nameSuffix,
+    namespace: settings.namespace,
+    components: [...components],
+    patches: [...listAt(own, "patches"), ...listAt(settings, "patches")],
+  }).filter(([, value]) => !isEmpty(value));
+  const kustomization = {
+    ...own,
+    ...(Object.fromEntries(added) as JsonObject),
+    ...images(own, listAt(settings, "images").map(fill)),
+    ...replicas(own, listAt(settings, "replicas")),
+    ...metadata(own, settings, fill),
+  };
+  return objectsIn(work, await kustomize(work, { files, folder, kustomization }));
+}
+
+/** An entry replaces the one with its name, and `kustomize edit` sorts them. */
+function byName(entries: readonly Json[]): readonly Json[] {
+  const last = new Map(entries.map((one) => [textAt(one, "name"), one]));
+  return [...last].toSorted(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one);
+}
+
+/** `NAME=NEW_NAME:TAG@DIGEST`. A star keeps what the kustomization has. */
+function images(own: JsonObject, overrides: readonly string[]): JsonObject {
+  if (overrides.length === 0) return {};
+  const before = [...listAt(own, "images"), ...listAt(own, "imageTags")];
+  const added = overrides.map((text) => {
+    const [, key, image = "", newTag = "", digest = ""] =
+      /^(?:([^=]+)=)?((?:[^/=]+\/)?[^:@=]*)(?::([^@=]*))?(?:@([^=]*))?$/.exec(text) ?? [];
+    if (image === "" || image === text) throw cannot(`the Application has the invalid image “${text}”`);
+    const name = key ?? image;
+    const old = before.find((one) => textAt(one, "name") === name);
+    const entry = { name, newName: key === undefined ? "" : image, newTag, digest };
+    return mapValues(entry, (value, field) => (value === "*" ? textAt(old, field) : value));
+  });
+  return { images: byName([...before.toReversed(), ...added]), imageTags: [] };
+}
+
+function replicas(own: JsonObject, overrides: readonly Json[]): JsonObject {
+  if (overrides.length === 0) return {};
+  const added = overrides.map((one) => ({ name: textAt(one, "name"), count: Number(mapAt(one).count) }));
+  if (!added.every(({ count }) => Number.isInteger(count)))
+    throw cannot("a count of replicas in the Application is no number");
+  return { replicas: byName([...listAt(own, "replicas").toReversed(), ...added]) };
+}
+
+function metadata(own: JsonObject, settings: JsonObject, fill: (text: Json) => string): JsonObject {
+  const pairs = mapValues(mapAt(settings, "commonLabels"), fill);
+  const given = mapAt(settings, "commonAnnotations");
+  const annotations = settings.commonAnnotationsEnvsubst === true ? mapValues(given, fill) : given;
+  const common = (key: string, added: JsonObject): JsonObject =>
+    Object.keys(added).length === 0 ? {} : { [key]: { ...mapAt(own, key), ...added } };
+  const entry = { pairs, includeTemplates: settings.labelIncludeTemplates === true };
+  const labels =
+    settings.labelWithoutSelector === true
+      ? { labels: [...listAt(own, "labels"), entry] }
+      : common("commonLabels", pairs);
+  return { ...labels, ...common("commonAnnotations", annotations) };
+}

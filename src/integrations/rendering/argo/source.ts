@@ -1,0 +1,45 @@
+// One source of an Application, and the variables that Argo CD fills into its settings.
+import { type JsonObject, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Files } from "../files.ts";
+import { unsupported } from "../refused.ts";
+import type { Work } from "../work.ts";
+
+export interface Source {
+  /** With the overrides of `.argocd-source.yaml`. */
+  readonly spec: JsonObject;
+  /** null only while the inputs are listed, for a chart or another repository. */
+  readonly files: Files | null;
+  readonly folder: string;
+}
+
+export const sourceTree = (spec: JsonObject): readonly [url: string, revision: string] => [
+  textAt(spec, "repoURL"),
+  textAt(spec, "targetRevision"),
+];
+
+/** An Application outside of Argo CD's own namespace has its namespace in its name. */
+export function instanceName(app: KubeObject): string {
+  const [name, namespace] = [textAt(app, "metadata", "name"), textAt(app, "metadata", "namespace")];
+  return [namespace, ""].includes(textAt(app, "status", "controllerNamespace")) ? name : `${namespace}_${name}`;
+}
+
+/** `newEnv` in reposerver/repository/repository.go, and Go's `os.Expand`. Any other variable is empty. */
+export function expand(work: Work, { spec }: Source, text: string): string {
+  const app = work.job.app.object;
+  const variables = new Map([
+    ["$", "$"],
+    ["ARGOCD_APP_NAME", instanceName(app)],
+    ["ARGOCD_APP_NAMESPACE", textAt(app, "spec", "destination", "namespace")],
+    ["ARGOCD_APP_PROJECT_NAME", textAt(app, "spec", "project")],
+    ["ARGOCD_APP_SOURCE_REPO_URL", textAt(spec, "repoURL")],
+    ["ARGOCD_APP_SOURCE_PATH", textAt(spec, "path")],
+    ["ARGOCD_APP_SOURCE_TARGET_REVISION", textAt(spec, "targetRevision")],
+  ]);
+  return text.replaceAll(/\$(?:\{([^}$]*)\}|([*#$@!?\d-]|\w+))/g, (_, braced?: string, bare?: string) => {
+    const name = braced ?? bare ?? "";
+    if (name.startsWith("ARGOCD_APP_REVISION") && work.isRendering)
+      throw unsupported(`${name}, which is not known before the commit`);
+    return variables.get(name) ?? "";
+  });
+}

@@ -1,0 +1,26 @@
+// A bounded cache of promises, which drops the least recently used and keeps no failure.
+
+export type Cache<T> = (key: string, make: () => Promise<T>, weight?: number) => Promise<T>;
+
+export function makeCache<T>(maxWeight: number): Cache<T> {
+  const entries = new Map<string, { readonly value: Promise<T>; readonly weight: number }>();
+  let total = 0;
+  const drop = (key: string): void => {
+    total -= entries.get(key)?.weight ?? 0;
+    entries.delete(key);
+  };
+  return (key, make, weight = 1) => {
+    const known = entries.get(key);
+    if (known === undefined && weight > maxWeight) return make();
+    const entry = known ?? { value: make(), weight };
+    if (known === undefined) entry.value.catch(() => drop(key));
+    drop(key);
+    entries.set(key, entry);
+    total += entry.weight;
+    for (const oldest of entries.keys()) {
+      if (total <= maxWeight) break;
+      drop(oldest);
+    }
+    return entry.value;
+  };
+}

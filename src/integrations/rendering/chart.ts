@@ -1,0 +1,85 @@
+// Collects the files of a chart, with the dependencies that `helm dependency build` would add.
+import { posix } from "node:path";
+import { type Json, listAt, textAt } from "../../core/json/json.ts";
+import { isChartVersion } from "../../core/ports/chart-repositories.ts";
+import { type Files, joinInside } from "./files.ts";
+import { addCopy, type Copies } from "./program.ts";
+import { cannot } from "./refused.ts";
+import type { Work } from "./work.ts";
+
+export interface ChartFolder {
+  readonly files: Files;
+  readonly folder: string;
+  /** Files that the controller does not get. */
+  readonly isIgnored?: (path: string) => Promise<boolean>;
+}
+
+/** The files by their paths below `chart/`. None while only the inputs are listed. */
+export async function copyChart(work: Work, chart: ChartFolder): Promise<Copies> {
+  const copies: Copies = new Map();
+  await copyFolder(work, chart, { copies, to: "chart" });
+  const dependencies = await listIn(work, chart, ["Chart.yaml", "requirements.yaml"]);
+  if (await areVendored(chart, dependencies)) return copies;
+  for (const name of copies.keys()) if (/^chart\/charts\/[^/]+\.tgz$/.test(name)) copies.delete(name);
+  const locked = await listIn(work, chart, ["Chart.lock", "requirements.lock"]);
+  for (const [index, dependency] of dependencies.entries()) {
+    const [name, url] = [textAt(dependency, "name"), textAt(dependency, "repository")];
+    const to = `chart/charts/dependency-${index}`;
+    if (url.startsWith("file://"))
+      await copyFolder(
+        work,
+        { ...chart, folder: joinInside(chart.folder, url.slice("file://".length)) },
+        { copies, to },
+      );
+    else if (url !== "" && work.isRendering) {
+      const lock = textAt(locked[index], "name") === name ? textAt(locked[index], "version") : "";
+      const version = exactVersion(name, textAt(dependency, "version"), lock);
+      addCopy(copies, `${to}.tgz`, await work.downloads.chart({ url, name, version }, work.job.cluster.name));
+    }
+  }
+  return copies;
+}
+
+/** A range means the version that was chosen from it before: by Chart.lock, or by the app's controller. */
+export function exactVersion(name: string, wanted: string, chosen: string): string {
+  const version = [wanted, chosen].find((one) => /^v?\d+\.\d+\.\d+(?:[-+]|$)/.test(one) && isChartVersion(one));
+  if (version !== undefined) return version;
+  const why = `chart ${name} has the range “${wanted}”, and nothing says which version is in use`;
+  throw cannot(why, "Name an exact version, or commit the Chart.lock.");
+}
+
+async function copyFolder(work: Work, chart: ChartFolder, into: { copies: Copies; to: string }): Promise<void> {
+  const { files, folder, isIgnored } = chart;
+  await files.use(posix.join(folder, "values.yaml"), "defaults");
+  await files.use(folder, "folder");
+  const waiting = ["."];
+  for (const below of waiting)
+    for (const [name, kind] of await files.list(posix.join(folder, below))) {
+      await work.step();
+      const [relative, path] = [posix.join(below, name), posix.join(folder, below, name)];
+      const isFolder = (await files.find(path))?.kind === "folder";
+      if (kind === "link") await files.use(path, isFolder ? "folder" : "other");
+      if (isFolder) waiting.push(relative);
+      else if (work.isRendering && !(await isIgnored?.(path)))
+        addCopy(into.copies, posix.join(into.to, relative), await files.read(path));
+    }
+}
+
+async function listIn(work: Work, { files, folder }: ChartFolder, names: readonly string[]): Promise<readonly Json[]> {
+  for (const path of names.map((name) => posix.join(folder, name))) {
+    const listed =
+      (await files.find(path)) === null
+        ? []
+        : listAt(await work.yaml.map(await files.text(path), path), "dependencies");
+    if (listed.length > 0) return listed;
+  }
+  return [];
+}
+
+/** Helm compares only the names. */
+async function areVendored({ files, folder }: ChartFolder, dependencies: readonly Json[]): Promise<boolean> {
+  const charts = posix.join(folder, "charts");
+  const entries = (await files.find(charts))?.kind === "folder" ? [...(await files.list(charts)).keys()] : [];
+  const names = entries.map((name) => name.replace(/(?:-v?\d+\.\d+\.\d+.*)?\.tgz$/, ""));
+  return dependencies.every((one) => names.includes(textAt(one, "name")));
+}

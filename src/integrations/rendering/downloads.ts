@@ -1,0 +1,70 @@
+// Downloads charts from the configured chart repositories, and the remote bases that a repository's settings allow.
+import type { ChartRepository, ChartVersion } from "../../core/ports/chart-repositories.ts";
+import { isChartName } from "../../core/ports/chart-repositories.ts";
+import { chartSystem } from "../../core/ports/chart-system.ts";
+import type { Clock } from "../../core/ports/clock.ts";
+import type { Manifests } from "../../core/ports/manifests.ts";
+import { filesIn } from "../kubernetes/helm/archive.ts";
+import { makeCache } from "./cache.ts";
+import { type Files, filesOf, memoryStorage } from "./files.ts";
+import { cannot, orThrow, unsupported } from "./refused.ts";
+
+export interface ChartAt extends ChartVersion {
+  /** Of its repository, or the path above it in a registry. */
+  readonly url: string;
+}
+
+export type Remote =
+  | { readonly kind: "file"; readonly data: Buffer }
+  | { readonly kind: "base"; readonly archive: string; readonly files: Files; readonly folder: string };
+
+export interface Downloads {
+  chart(chart: ChartAt, cluster: string): Promise<Buffer>;
+  remote(address: string, allowed: readonly string[]): Promise<Remote>;
+}
+
+export interface DownloadParts {
+  readonly clock: Pick<Clock, "now">;
+  readonly chartRepositories: (cluster: string) => readonly ChartRepository[];
+}
+
+/** One plan renders an app several times. The check before a commit must see what was published since. */
+const keptMs = 30_000;
+const maxKept = 8;
+
+/** Argo CD writes a registry without `oci://`. */
+const plain = (url: string): string => url.replace(/^oci:\/\//, "").replace(/\/+$/, "");
+
+export function openDownloads({ clock, chartRepositories }: DownloadParts, manifests: Manifests): Downloads {
+  const cache = makeCache<Buffer>(maxKept);
+  const kept = (key: string, load: () => Promise<Buffer>) => cache(`${Math.floor(clock.now() / keptMs)} ${key}`, load);
+  return {
+    async chart({ url, name, version }, cluster) {
+      const repository = chartRepositories(cluster).find(
+        (one) => plain(one.url ?? "") === plain(url) && one.offers(name),
+      );
+      if (repository === undefined || url === "" || !isChartName(name))
+        throw cannot(
+          `no configured chart repository offers ${name} from ${url}`,
+          `The bot's admin must add it to ${chartSystem} in the configuration: see docs/use/delivery/helm.md.`,
+        );
+      return kept(`${url} ${name} ${version}`, async () => {
+        const archive = orThrow(await repository.fetch({ name, version }, manifests));
+        if (archive === null)
+          throw cannot(`Helm repository ${repository.name} has no version ${version} of chart ${name}`);
+        return Buffer.from(archive.bytes);
+      });
+    },
+    async remote(address) {
+      throw unsupported(`the remote base ${address}`);
+    },
+  };
+}
+
+/** Without the archive's top folder. Archives inside it stay packed. */
+export async function unpack(archive: Buffer, title: string): Promise<Files> {
+  const files = await filesIn(archive);
+  if (files === null) throw cannot(`${title} is no archive of plain files, or is too large`);
+  const own = files.filter(({ name }) => !/\/charts\/[^/]+\.tgz\//.test(name));
+  return filesOf(memoryStorage(new Map(own.map(({ name, data }) => [name.slice(name.indexOf("/") + 1), data]))));
+}

@@ -1,0 +1,119 @@
+// Reads the files of a tree or an archive. No path and no link leads out of it.
+import { readdir, readFile, readlink, stat } from "node:fs/promises";
+import { posix } from "node:path";
+import type { RenderInput } from "../../core/ports/rendering.ts";
+import { decodeText } from "../../core/text/decode-text.ts";
+import { makeCache } from "./cache.ts";
+import { cannot } from "./refused.ts";
+
+type Kind = "file" | "folder" | "link";
+
+/** Its paths are normalized and pass through no link. The root is ".". */
+export interface Storage {
+  list(folder: string): Promise<ReadonlyMap<string, Kind>>;
+  read(file: string): Promise<Buffer>;
+  target(link: string): Promise<string>;
+}
+
+export interface Files {
+  /** What the path leads to, or null if that is missing. */
+  find(path: string): Promise<{ readonly path: string; readonly kind: "file" | "folder" } | null>;
+  /** Sorted by name. */
+  list(folder: string): Promise<ReadonlyMap<string, Kind>>;
+  read(file: string): Promise<Buffer>;
+  text(file: string): Promise<string>;
+  /** Records that the render depends on the path, if it exists. */
+  use(path: string, role: RenderInput["role"]): Promise<void>;
+}
+
+const maxFileBytes = 30_000_000;
+const maxLinks = 20;
+
+export function joinInside(folder: string, relative: string): string {
+  const path = posix.join(folder, relative).replace(/\/$/, "");
+  if (relative.startsWith("/") || path === ".." || path.startsWith("../"))
+    throw cannot(`the path “${relative}” in ${folder} leads out of the repository`);
+  return path;
+}
+
+/** Caches the listings, because a tree never changes. */
+export function diskStorage(directory: string): Storage {
+  const listings = makeCache<ReadonlyMap<string, Kind>>(20_000);
+  const list = async (folder: string): Promise<ReadonlyMap<string, Kind>> => {
+    const entries = await readdir(posix.join(directory, folder), { withFileTypes: true });
+    const sorted = entries.toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    return new Map(sorted.map((one) => [one.name, one.isDirectory() ? "folder" : one.isFile() ? "file" : "link"]));
+  };
+  return {
+    list: (folder) => listings(folder, () => list(folder)),
+    async read(file) {
+      const path = posix.join(directory, file);
+      if ((await stat(path)).size > maxFileBytes) throw cannot(`${file} has more than ${maxFileBytes / 1e6} MB`);
+      return readFile(path);
+    },
+    target: (link) => readlink(posix.join(directory, link)),
+  };
+}
+
+export function memoryStorage(files: ReadonlyMap<string, Buffer>): Storage {
+  const folders = new Map<string, Map<string, Kind>>();
+  for (const file of [...files.keys()].toSorted())
+    for (let path = file; path !== "."; path = posix.dirname(path)) {
+      const entries = folders.get(posix.dirname(path)) ?? new Map<string, Kind>();
+      folders.set(posix.dirname(path), entries.set(posix.basename(path), path === file ? "file" : "folder"));
+    }
+  return {
+    list: async (folder) => folders.get(folder) ?? new Map(),
+    read: async (file) => files.get(file) ?? Buffer.alloc(0),
+    target: async (link) => link,
+  };
+}
+
+export interface Overlay {
+  readonly edited?: ReadonlyMap<string, string> | undefined;
+  readonly used?: ((input: RenderInput) => void) | undefined;
+}
+
+export function filesOf(storage: Storage, { edited, used }: Overlay = {}): Files {
+  const existing = async (path: string, kind: "file" | "folder"): Promise<string> => {
+    const found = await find(storage, path, maxLinks);
+    if (found?.kind !== kind) throw cannot(`there is no ${kind} ${path}`);
+    return found.path;
+  };
+  const read = async (file: string): Promise<Buffer> => {
+    const path = await existing(file, "file");
+    const text = edited?.get(path);
+    return text === undefined ? storage.read(path) : Buffer.from(text);
+  };
+  return {
+    find: (path) => find(storage, path, maxLinks),
+    list: async (folder) => storage.list(await existing(folder, "folder")),
+    read,
+    async text(file) {
+      const text = decodeText(await read(file));
+      if (typeof text !== "string") throw cannot(`${file} ${text.says}`);
+      return text;
+    },
+    async use(path, role) {
+      const found = await find(storage, path, maxLinks);
+      if (found !== null) used?.({ path: found.path, role });
+    },
+  };
+}
+
+/** Follows links itself, so that the system never does. */
+async function find(storage: Storage, path: string, linksLeft: number): ReturnType<Files["find"]> {
+  const names = path === "." ? [] : path.split("/");
+  let folder = ".";
+  for (const [index, name] of names.entries()) {
+    const [here, rest] = [posix.join(folder, name), names.slice(index + 1)];
+    const kind = (await storage.list(folder)).get(name);
+    if (kind === undefined) return null;
+    if (kind === "file") return rest.length === 0 ? { path: here, kind } : null;
+    if (kind === "link" && linksLeft === 0) throw cannot(`the link ${here} leads in a circle`);
+    if (kind === "link")
+      return find(storage, posix.join(joinInside(folder, await storage.target(here)), ...rest), linksLeft - 1);
+    folder = here;
+  }
+  return { path: folder, kind: "folder" };
+}

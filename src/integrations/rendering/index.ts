@@ -1,0 +1,97 @@
+// Implements the Renderer port, for Argo CD's Application and for Flux's Kustomization and HelmRelease.
+import { hash } from "node:crypto";
+import { timeSlices } from "../../core/async/event-loop.ts";
+import { mapAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import type { Renderer, RenderInput, RenderJob } from "../../core/ports/rendering.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { sourcesOf } from "../../kubernetes/gitops/argo-history.ts";
+import { renderApplication } from "./argo/application.ts";
+import { sourceTree } from "./argo/source.ts";
+import { makeCache } from "./cache.ts";
+import { type DownloadParts, openDownloads } from "./downloads.ts";
+import { diskStorage, filesOf, type Storage } from "./files.ts";
+import { type ProgramLimits, programRunner } from "./program.ts";
+import { cannot, Refused, unsupported } from "./refused.ts";
+import type { Work } from "./work.ts";
+import { openYaml } from "./yaml.ts";
+
+export interface RendererParts extends DownloadParts {
+  /** Where `kustomize` and `helm` are looked for, as in PATH. */
+  readonly searchPath: string;
+  readonly limits?: Partial<ProgramLimits>;
+}
+
+export interface OpenRenderer extends Renderer {
+  close(): Promise<void>;
+}
+
+const renderers: ReadonlyMap<string, (work: Work) => Promise<readonly KubeObject[]>> = new Map([
+  ["Application", renderApplication],
+]);
+
+const maxCachedTrees = 8;
+const maxCachedApps = 4_000;
+const maxSteps = 100_000;
+
+export function openRenderer(parts: RendererParts): OpenRenderer {
+  const yaml = openYaml();
+  const shared = {
+    yaml,
+    run: programRunner(parts.searchPath, parts.limits),
+    downloads: openDownloads(parts, yaml.manifests),
+  };
+  const storages = makeCache<Storage>(maxCachedTrees);
+  const knownInputs = makeCache<readonly RenderInput[]>(maxCachedApps);
+  const pause = timeSlices();
+
+  const walk = async (job: RenderJob, used?: (input: RenderInput) => void): Promise<readonly KubeObject[]> => {
+    const kind = textAt(job.app.object, "kind");
+    const render = renderers.get(kind);
+    if (render === undefined) throw unsupported(`apps of the kind ${kind}`);
+    const stored = await Promise.all(
+      job.trees.map(({ directory }) => storages(directory, async () => diskStorage(directory))),
+    );
+    const trees = stored.map((storage, index) => filesOf(storage, index === 0 ? { edited: job.edited, used } : {}));
+    let steps = 0;
+    const step = (): Promise<void> => (++steps > maxSteps ? Promise.reject(cannot("it has too many files")) : pause());
+    return render({ ...shared, job, trees, step, isRendering: used === undefined });
+  };
+  const inputs = async (job: RenderJob): Promise<readonly RenderInput[]> => {
+    const found = new Map<string, RenderInput>();
+    await walk(job, (input) => found.set(input.path, found.get(input.path) ?? input));
+    return [...found.values()];
+  };
+  const cachedInputs = async (job: RenderJob): Promise<readonly RenderInput[]> => {
+    await pause();
+    return job.edited?.size ? inputs(job) : knownInputs(keyOf(job), () => inputs(job));
+  };
+  return {
+    inputs: (job) => cachedInputs(job).catch(asRefusal),
+    render: (job) => walk(job).catch(asRefusal),
+    close: () => yaml.close(),
+  };
+}
+
+/** Everything that decides an app's inputs. Branches can share a commit, so it holds which tree each source means. */
+function keyOf({ app: { object, related }, trees }: RenderJob): string {
+  const { sourceType, sourceTypes, controllerNamespace } = mapAt(object, "status");
+  const specs = [object, ...related].map((one) => [
+    one.kind,
+    textAt(one, "metadata", "namespace"),
+    textAt(one, "metadata", "name"),
+    one.spec,
+  ]);
+  const meant = sourcesIn(object, related).map(([url, revision]) =>
+    trees.findIndex((tree) => tree.matches(url, revision)),
+  );
+  const directories = trees.map(({ directory }) => directory);
+  return hash("sha256", JSON.stringify([directories, meant, specs, sourceType, sourceTypes, controllerNamespace]));
+}
+
+const sourcesIn = (object: KubeObject, _related: readonly KubeObject[]) => sourcesOf(object.spec).map(sourceTree);
+
+function asRefusal(error: unknown): Refusal {
+  if (error instanceof Refused) return error.refusal;
+  throw error;
+}

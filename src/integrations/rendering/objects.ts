@@ -1,0 +1,75 @@
+// Turns rendered YAML into objects, and gives them the namespace and the metadata that their app adds.
+import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { cannot, isEmpty } from "./refused.ts";
+import type { Work } from "./work.ts";
+
+const builtInClusterKinds = `/Namespace /Node /PersistentVolume apiextensions/CustomResourceDefinition
+  apiregistration/APIService rbac.authorization/ClusterRole rbac.authorization/ClusterRoleBinding
+  storage/StorageClass storage/CSIDriver storage/VolumeAttributesClass scheduling/PriorityClass node/RuntimeClass
+  networking/IngressClass networking/ServiceCIDR resource/DeviceClass flowcontrol.apiserver/FlowSchema
+  flowcontrol.apiserver/PriorityLevelConfiguration certificates/CertificateSigningRequest`
+  .split(/\s+/)
+  .map((kind) => kind.replace(/(?<=.)\//, ".k8s.io/"));
+
+export const splitDocuments = (output: string): readonly string[] => output.split(/^---[ \t]*\r?\n/m);
+
+/** One document at a time: a second render mostly repeats the first, so the cache has nearly all of them. */
+export async function objectsIn(work: Work, documents: readonly string[]): Promise<readonly KubeObject[]> {
+  const objects: KubeObject[] = [];
+  for (const text of documents) {
+    await work.step();
+    const name = /^# Source: (.*)/m.exec(text)?.[1] ?? "a rendered object";
+    for (const document of await work.yaml.documents(text, name)) objects.push(...itemsOf(document, name));
+  }
+  return objects;
+}
+
+export function itemsOf(document: Json, name: string): readonly KubeObject[] {
+  const object = mapAt(document);
+  if (textAt(object, "kind").endsWith("List") && "items" in object)
+    return listAt(object, "items").flatMap((item) => itemsOf(item, name));
+  if (textAt(object, "kind") === "") throw cannot(`${name} has a document without a kind`);
+  return [object];
+}
+
+const kindOf = (object: KubeObject): string =>
+  `${textAt(object, "apiVersion").split("/").at(-2) ?? ""}/${textAt(object, "kind")}`;
+
+/** A custom kind counts as namespaced, unless its definition is rendered too or the app's status says otherwise. */
+export function inNamespace(objects: readonly KubeObject[], namespace: string, app: KubeObject): readonly KubeObject[] {
+  const clusterKinds = new Set([
+    ...builtInClusterKinds,
+    ...objects
+      .filter((one) => one.kind === "CustomResourceDefinition" && textAt(one, "spec", "scope") === "Cluster")
+      .map((one) => `${textAt(one, "spec", "group")}/${textAt(one, "spec", "names", "kind")}`),
+    ...listAt(app, "status", "resources")
+      .filter((one) => textAt(one, "namespace") === "" && namespace !== "")
+      .map((one) => `${textAt(one, "group")}/${textAt(one, "kind")}`),
+    ...listAt(app, "status", "inventory", "entries")
+      .map((one) => textAt(one, "id").split("_"))
+      .flatMap((id) => (id[0] === "" ? [id.slice(-2).join("/")] : [])),
+  ]);
+  return objects.map((object) => {
+    const { namespace: own, ...metadata } = mapAt(object, "metadata");
+    if (clusterKinds.has(kindOf(object)) || kindOf(object).startsWith("admissionregistration.k8s.io/"))
+      return { ...object, metadata };
+    return own || namespace === "" ? object : { ...object, metadata: { ...metadata, namespace } };
+  });
+}
+
+/** Of two objects with one name, Argo CD deploys the later. */
+export function lastOfEach(objects: readonly KubeObject[]): readonly KubeObject[] {
+  const keyOf = (one: KubeObject, index: number): string =>
+    `${kindOf(one)}/${textAt(one, "metadata", "namespace")}/${textAt(one, "metadata", "name") || `#${index}`}`;
+  return [...new Map(objects.map((one, index) => [keyOf(one, index), one])).values()];
+}
+
+/** Flux's `commonMetadata`. */
+export function withMetadata(objects: readonly KubeObject[], common: JsonObject): readonly KubeObject[] {
+  const keys = ["labels", "annotations"].filter((key) => !isEmpty(common[key]));
+  return objects.map((object) => {
+    const added = keys.map((key) => [key, { ...mapAt(object, "metadata", key), ...mapAt(common, key) }]);
+    return { ...object, metadata: { ...mapAt(object, "metadata"), ...Object.fromEntries(added) } };
+  });
+}
