@@ -9,7 +9,9 @@ import { gitea } from "./gitea/index.ts";
 import { github } from "./github/index.ts";
 import { githubActions } from "./github-actions/index.ts";
 import { githubIssues } from "./github-issues/index.ts";
+import { githubRepositories } from "./github-repositories/index.ts";
 import { gitlabIssues } from "./gitlab-issues/index.ts";
+import { gitlabRepositories } from "./gitlab-repositories/index.ts";
 import { grafana } from "./grafana/index.ts";
 import { helmRepositories, helmRepositoriesSection } from "./helm-repositories/index.ts";
 import { ical } from "./ical/index.ts";
@@ -52,6 +54,8 @@ export const systems: readonly ListedSystem[] = [
   operators,
   helmRepositories,
   gitea,
+  githubRepositories,
+  gitlabRepositories,
 ];
 
 /** The configuration sections of systems that are not configured elsewhere, and of the systems that call the bot. */

@@ -6,7 +6,7 @@ import type { GitRepository } from "../../src/core/ports/git.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
 import type { FakeGitHost } from "../../src/integrations/system/git/fake-host.ts";
 import { hostSettings } from "../../src/integrations/system/git/settings.ts";
-import { openInstance } from "../../src/integrations/system/open.ts";
+import { type OpenedInstance, openInstance } from "../../src/integrations/system/open.ts";
 import { goodToken, serveFake } from "./serve-fake.ts";
 import { writeTemporaryFile } from "./temporary-file.ts";
 
@@ -21,17 +21,15 @@ interface Server {
 }
 
 /** `written` is one item of `repositories`. */
-export function openRepository(system: AnySystem, { url, token, caFile }: Server, written: JsonObject): GitRepository {
+export function openRepository(system: AnySystem, server: Server, written: JsonObject): GitRepository {
+  return openServer(system, server, written).repositories[0] ?? assert.fail("no repository");
+}
+
+function openServer(system: AnySystem, { url, token, caFile }: Server, written: JsonObject): OpenedInstance {
   const { name, title } = system;
   const settings = readSetting(hostSettings, { repositories: [written] });
   const configured = { name, title, called: title, url, tokenEnv: "TOKEN", privateAddresses: true, clusters: [] };
-  const [repository] = openInstance(
-    system,
-    { ...configured, settings, caFile: caFile ?? null },
-    () => token,
-  ).repositories;
-  assert.ok(repository);
-  return repository;
+  return openInstance(system, { ...configured, settings, caFile: caFile ?? null }, () => token);
 }
 
 /** Serves the fake over TLS, and opens its repository. */
@@ -39,5 +37,6 @@ export async function openFake(t: Teardown, system: AnySystem, fake: FakeGitHost
   const api = await serveFake(t, fake);
   const server = { url: api.url, token: goodToken, caFile: writeTemporaryFile(t, "ca.pem", api.ca) };
   const open = (more: JsonObject) => openRepository(system, server, { name: fake.repository.name, ...more });
-  return { api, open, repository: open(written) };
+  const { examine } = openServer(system, server, { name: fake.repository.name });
+  return { api, open, examine, repository: open(written) };
 }

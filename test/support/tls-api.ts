@@ -36,13 +36,16 @@ export interface TlsApi {
   stop(): Promise<void>;
 }
 
+/** Their names differ, so that a client can trust several. */
+let authorities = 0;
+
 /** Its certificate is for 127.0.0.1 and for `hosts`. */
 export async function startTlsApi(
   answer: (call: ApiCall) => ApiAnswer,
   hosts: readonly string[] = [],
 ): Promise<TlsApi> {
   const validity = validAround(new Date());
-  const authority = newAuthority("test", validity);
+  const authority = newAuthority(`test ${++authorities}`, validity);
   const leaf = issue(authority, { commonName: "stand-in", use: "server", ips: ["127.0.0.1"], hosts }, validity);
   const calls: ApiCall[] = [];
   const troubles: { readonly method: string; readonly trouble: ApiFault }[] = [];

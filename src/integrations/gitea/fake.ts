@@ -47,6 +47,7 @@ const reads = (git: FakeRepository): readonly Route[] => [
       return id === undefined ? undefined : ok({ name, commit: { id }, ...shown });
     },
   ],
+  ["GET /git/commits/(\\w+)", (id) => git.find(id) && ok(shownCommit(git.get(id)))],
   [
     "GET /git/trees/(\\w+)",
     (id) => {
@@ -169,7 +170,8 @@ const pulls = (git: FakeRepository): readonly Route[] => [
       if (pull.state !== "open" || method === undefined) return failed(405, "Not allowed to merge");
       if (git.compare(pull).hasConflict) return failed(405, "Please try again later");
       if (![pull.head, ""].includes(textAt(body, "head_commit_id"))) return failed(409, "head out of date");
-      git.merge(pull, method, { author: fakeBot });
+      const squashed = `${textAt(body, "MergeTitleField") || pull.title}\n\n${textAt(body, "MergeMessageField")}`;
+      git.merge(pull, method, { author: fakeBot, ...(method === "squash" && { message: squashed }) });
       return { status: 200, text: "" };
     }),
     "merge",

@@ -1,9 +1,15 @@
 // Opens, reads and merges the pull requests of Gitea or Forgejo.
 
-import { posix } from "node:path";
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { blockOfChecks, type CheckResult, unblocked } from "../system/git/answers.ts";
+import {
+  blockOfChecks,
+  type CheckResult,
+  commitOf,
+  matchesGlob,
+  stillLooking,
+  unblocked,
+} from "../system/git/answers.ts";
 import { type Calls, caught, inPath } from "../system/git/calls.ts";
 import { entryAt } from "../system/git/files.ts";
 import type { Block, Host, HostedPullRequest, PullRequests } from "../system/git/host.ts";
@@ -52,7 +58,15 @@ export function pullRequests(calls: Calls, list: Host["list"]): PullRequests {
     async merge({ number, head }) {
       const repository = await calls.read("");
       const [, method = "merge"] = methods.find(([allowed]) => at(repository, allowed) === true) ?? [];
-      const body = { Do: method, head_commit_id: head };
+      // A squash would otherwise keep only the pull request's title.
+      const message = method === "squash" ? commitOf(await calls.read(`/git/commits/${head}`)).message : "";
+      const [title = "", ...lines] = message.split("\n");
+      const body = {
+        Do: method,
+        head_commit_id: head,
+        MergeTitleField: title,
+        MergeMessageField: lines.join("\n").trim(),
+      };
       const path = `/pulls/${number}/merge`;
       const answer = await calls.write({
         method: "POST",
@@ -87,11 +101,11 @@ async function blockOf(calls: Calls, list: Host["list"], pull: Json): Promise<Bl
   const checks = statuses.map(checkOf);
   const required = at(rules, "enable_status_check") === true ? listAt(rules, "status_check_contexts") : null;
   const patterns = required?.length === 0 ? ["*"] : (required ?? []).map((one) => textAt(one));
-  const missing = patterns.filter((pattern) => !checks.some(({ name }) => matches(pattern, name)));
+  const missing = patterns.filter((pattern) => !checks.some(({ name }) => matchesGlob(pattern, name)));
   const blocked = blockOfChecks(checks, missing) ?? (await blockOfReviews(calls, pull, rules));
   if (blocked !== null) return blocked;
   if (at(pull, "draft") === true) return { blockedBy: "review", says: "it is a draft" };
-  return isMergeable ? unblocked : { blockedBy: "checks", says: "the host is still looking for conflicts" };
+  return isMergeable ? unblocked : stillLooking;
 }
 
 /** `mergeable` is also false for a while after each push to the base branch. */
@@ -109,12 +123,6 @@ function checkOf(status: Json): CheckResult {
   const state = textAt(status, "status");
   const isPassed = state === "success" || state === "skipped";
   return { name: textAt(status, "context"), state: isPassed ? "passed" : state === "pending" ? "pending" : "failed" };
-}
-
-/** A required check is a glob, in which `*` matches slashes too. */
-function matches(pattern: string, name: string): boolean {
-  const flat = (text: string) => `_${text.replaceAll("/", "_")}`;
-  return pattern === name || posix.matchesGlob(flat(name), flat(pattern));
 }
 
 /** Only each reviewer's last review is `official`. */

@@ -3,7 +3,7 @@ import { type Json, listAt } from "../../core/json/json.ts";
 import type { Gate } from "../../core/ports/pipelines.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { JsonAnswer, JsonApi, JsonRequest } from "../https/json.ts";
-import type { Credential } from "./app.ts";
+import type { Credential } from "../system/github-app.ts";
 import type { Settings } from "./settings.ts";
 
 export interface GitHub extends Settings, Pick<Gate, "isSigned"> {

@@ -1,9 +1,9 @@
 // The configuration schema of a GitHub Actions server, apart from its address and token.
 
-import { authorizationsIn } from "../../core/config/auth.ts";
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import { readDuration } from "../../core/verbs/params.ts";
+import { appSetting, checkApp } from "../system/github-app.ts";
 
 const matching = (pattern: string, example: string) => s.kind<string>({ type: "string", pattern, examples: [example] });
 
@@ -16,15 +16,7 @@ export const settings = s.object(
       matching("^[A-Za-z0-9_-]+/[A-Za-z0-9._-]+$", "acme/shop")("OWNER/NAME."),
       { minItems: 1, maxItems: 20 },
     ),
-    app: s.object(
-      "The GitHub App as which the bot acts, instead of `tokenEnv`.",
-      ["id", "installation", "privateKeyEnv"],
-      {
-        id: s.whole("The App ID.", { minimum: 1 }),
-        installation: s.whole("The ID of its installation.", { minimum: 1 }),
-        privateKeyEnv: s.variable("The environment variable with its private key (PEM)."),
-      },
-    ),
+    app: appSetting,
     people: s.map(
       "GitHub logins, each with the person's Slack member id. Whoever triggers a deployment can't approve it.",
       matching("^[UW][A-Z0-9]+$", "U024BE7LH")("A Slack member id."),
@@ -56,9 +48,7 @@ function check(written: Json): readonly s.Problem[] {
   const problems: s.Problem[] = [];
   if (has("protects") && !has("app"))
     problems.push({ path: ["protects"], says: "Only a GitHub App can be a protection rule. Add “app”." });
-  if (has("app") && has("tokenEnv")) problems.push({ path: ["tokenEnv"], says: "Write either “app” or “tokenEnv”." });
-  for (const path of has("app") ? authorizationsIn(written) : [])
-    problems.push({ path, says: `Write either “app” or “${path.join(".")}”.` });
+  problems.push(...checkApp(written));
   if (typeof everyMs === "number" && everyMs < 10_000)
     problems.push({ path: ["protects", "pollEvery"], says: "Write 10s or more: GitHub limits the calls per hour." });
   return problems;

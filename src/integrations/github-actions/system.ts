@@ -4,7 +4,7 @@ import { at, listAt } from "../../core/json/json.ts";
 import { pipelineSystem } from "../../core/records/ci.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineSystem } from "../system/define.ts";
-import { appCredential, signatureCheck } from "./app.ts";
+import { appCredential, githubHeaders, signatureCheck } from "../system/github-app.ts";
 import { type GitHub, repositoryOf } from "./client.ts";
 import { effects } from "./effects.ts";
 import { pipelines } from "./pipelines.ts";
@@ -14,7 +14,7 @@ export const system = defineSystem<GitHub, Settings>({
   name: pipelineSystem,
   title: "GitHub Actions",
   settings,
-  headers: { accept: "application/vnd.github+json", "x-github-api-version": "2022-11-28", "user-agent": "countersign" },
+  headers: githubHeaders,
   open(api, own, named) {
     const { app, protects } = own;
     const secretEnv = protects?.webhookSecretEnv;

@@ -5,6 +5,7 @@ import type { Config } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { at, isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { AnySystem, Configured } from "./define.ts";
+import { duplicateRepositories } from "./git/settings.ts";
 import { isOverNats } from "./over-nats.ts";
 
 const name = s.kind<string>({ type: "string", pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$" });
@@ -76,7 +77,11 @@ export function sectionOf(system: Sectioned): s.Section {
   const check: s.Check = (written) => [...(settings?.[s.check]?.(written) ?? []), ...checkAuth(written)];
   const one = { ...base, [s.check]: check, required, properties: { ...base.properties, ...own } };
   const servers = s.list(`Servers of ${title}, for instance one for each cluster.`, one, {
-    check: (written) => [...duplicateNames(written, key, title), ...unsafe(written)],
+    check: (written) => [
+      ...duplicateNames(written, key, title),
+      ...unsafe(written),
+      ...(system.repositories ? duplicateRepositories(written, key) : []),
+    ],
   });
   return {
     name: key,

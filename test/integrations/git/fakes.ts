@@ -2,6 +2,10 @@
 import assert from "node:assert/strict";
 import { fakeGitea } from "../../../src/integrations/gitea/fake.ts";
 import { gitea } from "../../../src/integrations/gitea/index.ts";
+import { fakeGithubRepositories } from "../../../src/integrations/github-repositories/fake.ts";
+import { githubRepositories } from "../../../src/integrations/github-repositories/index.ts";
+import { fakeGitlabRepositories } from "../../../src/integrations/gitlab-repositories/fake.ts";
+import { gitlabRepositories } from "../../../src/integrations/gitlab-repositories/index.ts";
 import type { AnySystem } from "../../../src/integrations/system/define.ts";
 import type { FakeGitHost } from "../../../src/integrations/system/git/fake-host.ts";
 import { FakeRepository } from "../../../src/integrations/system/git/fake-repository.ts";
@@ -10,6 +14,8 @@ import { openFake, type Teardown } from "../../support/git-hosts.ts";
 
 export const hosts: readonly (readonly [AnySystem, (repository: FakeRepository) => FakeGitHost])[] = [
   [gitea, fakeGitea],
+  [githubRepositories, fakeGithubRepositories],
+  [gitlabRepositories, fakeGitlabRepositories],
 ];
 
 export function contractRepository(): FakeRepository {

@@ -86,6 +86,7 @@ spec:
         - { name: archive, mountPath: /var/lib/countersign-archive }
         {{- end }}
         - { name: tmp, mountPath: /tmp }
+        - { name: repositories, mountPath: /var/cache/countersign }
         {{- if .Values.keys.secret }}
         - { name: keys, mountPath: /var/lib/countersign/keys, readOnly: true }
         {{- end }}
@@ -99,6 +100,8 @@ spec:
       configMap: { name: {{ .Release.Name }}-config }
     - name: tmp
       emptyDir: { medium: Memory, sizeLimit: 64Mi }
+    - name: repositories
+      emptyDir: { sizeLimit: 1Gi }
     - name: checkpoints
       persistentVolumeClaim:
         claimName: {{ .Values.checkpoints.existingClaim | default (printf "%s-checkpoints" .Release.Name) }}

@@ -1,5 +1,6 @@
 // Reads the answers that several hosts give in the same form.
 
+import { posix } from "node:path";
 import { type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { CommitInfo } from "../../../core/ports/git.ts";
 import { type Block, isObjectId, type TreeEntry } from "./host.ts";
@@ -31,6 +32,16 @@ export interface CheckResult {
 }
 
 export const unblocked: Block = { blockedBy: null, says: "" };
+export const stillLooking: Block = {
+  blockedBy: "checks",
+  says: "the host has not decided yet whether it can be merged",
+};
+
+/** In a host's patterns for checks and branches, `*` matches slashes too. */
+export function matchesGlob(pattern: string, name: string): boolean {
+  const flat = (text: string) => `_${text.replaceAll("/", "_")}`;
+  return pattern === name || posix.matchesGlob(flat(name), flat(pattern));
+}
 
 /** Every reported check counts, required or not. `missing` are required checks that have not been reported. */
 export function blockOfChecks(checks: readonly CheckResult[], missing: readonly string[]): Block | null {

@@ -1,9 +1,12 @@
 // Makes the calls about one repository. A failed read is thrown as `Refused`, and `caught` makes it a value again.
 
-import { type Json, listAt, textAt } from "../../../core/json/json.ts";
+import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
+import { tryJson } from "../../../core/json/read-json.ts";
 import type { HostAnswer } from "../../../core/ports/git.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { serverErrorMessage } from "../../https/error-message.ts";
 import type { JsonAnswer, JsonApi, JsonRequest } from "../../https/json.ts";
+import type { Credential } from "../github-app.ts";
 
 export class Refused extends Error {
   readonly refusal: Refusal;
@@ -21,12 +24,6 @@ export async function caught<T>(work: () => Promise<T>): Promise<T | Refusal> {
     if (error instanceof Refused) return error.refusal;
     throw error;
   }
-}
-
-export interface Credential {
-  client(): Promise<JsonApi | Refusal>;
-  /** Call this when the host refuses the token: the next call gets a new one. */
-  forget?(): void;
 }
 
 export interface Connection {
@@ -86,10 +83,10 @@ export class Calls {
     return { ...answer, refusal: this.api.says(`${answer.why} (${answer.says})`) };
   }
 
-  /** null for 404, and for the further statuses `absent`. */
-  async find(path: string, query: Query = {}, absent: readonly number[] = []): Promise<Json | null> {
+  /** null for 404. */
+  async find(path: string, query: Query = {}): Promise<Json | null> {
     const answer = await this.send({ method: "GET", path, query });
-    if ([404, ...absent].includes(answer.status ?? 0)) return null;
+    if (answer.status === 404) return null;
     if (answer.kind === "refused") throw new Refused(answer.refusal);
     if (answer.kind === "unknown" || answer.body === null) throw this.notUnderstood();
     return answer.body;
@@ -105,7 +102,10 @@ export class Calls {
   async *each(path: string, { key, query, maxPages }: Paging = {}): AsyncGenerator<Json> {
     for (let page = 1; page <= (maxPages ?? 100); page += 1) {
       const found = await this.read(path, { ...query, ...this.#pageSize, page: String(page) });
-      const items = key === undefined ? listAt(found) : listAt(found, key);
+      // Gitea writes an empty list as null. Anything else that is no list must not count as "no checks".
+      const list = key === undefined ? found : at(found, key);
+      if (list !== null && !Array.isArray(list)) throw this.notUnderstood();
+      const items = listAt(list);
       yield* items;
       // Gitea's admin can lower the size of a page, so only an empty one is surely the last.
       if (items.length < Number(this.#pageSize.per_page ?? 1)) return;
@@ -150,9 +150,11 @@ export class Calls {
     }
     // GitLab answers 400 when its storage timed out, which may have done the work.
     if (/deadline exceeded/i.test(answer.says ?? "")) return unknown("it timed out");
-    return moved?.test(`${answer.status} ${answer.says}`)
-      ? { kind: "moved", says: answer.says || answer.why }
-      : { kind: "refused", refusal: answer.refusal };
+    // GitHub says only "Validation Failed", and gives the reason in a list.
+    const detail = serverErrorMessage(at(tryJson(answer.text ?? ""), "errors", 0) ?? null, "");
+    if (moved?.test(`${answer.status} ${answer.says} ${detail}`))
+      return { kind: "moved", says: detail || answer.says || answer.why };
+    return { kind: "refused", refusal: detail === "" ? answer.refusal : this.api.says(detail) };
   }
 
   notUnderstood(): Refused {

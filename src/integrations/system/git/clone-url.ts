@@ -2,7 +2,7 @@
 
 interface Address {
   readonly host: string;
-  /** null for SSH, whose port says nothing about the web server's. */
+  /** null for SSH on its usual port. Another port may be another server, so it must be listed in `urls`. */
   readonly port: string | null;
   readonly path: string;
 }
@@ -20,7 +20,7 @@ function addressOf(written: string): Address | null {
   if (url === null || !["https:", "http:", "ssh:"].includes(url.protocol) || url.search + url.hash !== "") return null;
   return {
     host: sshHosts.get(url.hostname) ?? url.hostname,
-    port: url.protocol === "ssh:" ? null : url.port,
+    port: url.protocol === "ssh:" && (["", "22"].includes(url.port) || sshHosts.has(url.hostname)) ? null : url.port,
     path: url.pathname.replace(/(\.git)?\/*$/, ""),
   };
 }
@@ -30,7 +30,14 @@ export function isSameUrl(one: string, other: string): boolean {
   return a !== null && b !== null && a.host === b.host && a.path === b.path && a.port === b.port;
 }
 
+/** GitHub Enterprise Server has its API below a path, the other editions on a host of its own. */
+export function githubWeb(api: string): string {
+  const server = api.replace(/\/api\/v3\/?$/, "");
+  return server === api ? api.replace("://api.", "://") : server;
+}
+
 /** `web` is the address of the host's pages. Its path, if it has one, is no part of an SSH address. */
 export function cloneUrls(web: string, name: string): readonly string[] {
-  return [`${web.replace(/\/+$/, "")}/${name}`, `ssh://${URL.parse(web)?.hostname}/${name}`];
+  const host = URL.parse(web)?.hostname;
+  return [`${web.replace(/\/+$/, "")}/${name}`, ...(host === undefined ? [] : [`ssh://${host}/${name}`])];
 }

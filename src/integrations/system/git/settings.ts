@@ -1,7 +1,9 @@
 // The configuration schema of a Git host's repositories.
 
 import * as s from "../../../core/config/settings.ts";
+import { type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { RepositorySettings } from "../../../core/ports/git.ts";
+import { cloneUrls, githubWeb, isSameUrl } from "./clone-url.ts";
 
 const matching = (pattern: string, example: string) =>
   s.kind<string>({ type: "string", pattern, maxLength: 500, examples: [example] });
@@ -65,3 +67,22 @@ export const repositories = s.list(
 );
 
 export const hostSettings = s.object("Its own settings.", ["repositories"], { repositories });
+
+/** Of a host's whole section. With two entries, their order would decide how an app's repository is changed. */
+export function duplicateRepositories(servers: Json, section: string): readonly s.Problem[] {
+  const all = listAt(servers).flatMap((server, index) =>
+    listAt(server, "repositories").map((one, place) => {
+      const [url, name] = [textAt(server, "url"), textAt(one, "name")];
+      const own = cloneUrls(section.startsWith("github") ? githubWeb(url) : url, name);
+      const further = listAt(one, "urls").map((address) => textAt(address));
+
+      return { path: [index, "repositories", place], name, urls: [...own, ...further] };
+    }),
+  );
+  return all.flatMap(({ path, name, urls }, index) => {
+    const isSame = (other: string) => urls.some((url) => url === other || isSameUrl(url, other));
+    const first = all.slice(0, index).find((one) => one.urls.some(isSame));
+    const says = `The repository ${name} has the same address as ${first?.name} above. List each repository once.`;
+    return first === undefined ? [] : [{ path, says, came: name }];
+  });
+}

@@ -1,6 +1,6 @@
 // Keeps the files of commits on disk, up to a limit. The folder that was used longest ago goes first.
 
-import { rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { lstat, mkdir, mkdtemp, readdir, realpath, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -110,13 +110,15 @@ function isAnotherProcess(pid: number): boolean {
   }
 }
 
+/** The Helm chart mounts a disk there, because its /tmp is small and in memory. */
+const volume = "/var/cache/countersign";
 const maxCacheBytes = 500_000_000;
 let shared: TreeCache | null = null;
 
 /** One for the process, so that the limit holds for all servers together. */
 export function treeCache(): TreeCache {
   if (shared !== null) return shared;
-  const cache = new TreeCache(tmpdir(), maxCacheBytes);
+  const cache = new TreeCache(existsSync(volume) ? volume : tmpdir(), maxCacheBytes);
   process.once("exit", () => cache.close());
   shared = cache;
   return cache;

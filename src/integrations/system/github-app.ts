@@ -1,10 +1,34 @@
 // Authenticates as a GitHub App: gets installation tokens and checks webhook signatures.
 // Source: docs.github.com/apps.
 import { createHmac, createPrivateKey, type KeyObject, sign, timingSafeEqual } from "node:crypto";
-import { textAt } from "../../core/json/json.ts";
+import { authorizationsIn } from "../../core/config/auth.ts";
+import * as s from "../../core/config/settings.ts";
+import { at, type Json, textAt } from "../../core/json/json.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { JsonApi } from "../https/json.ts";
+
+export const githubHeaders = {
+  accept: "application/vnd.github+json",
+  "x-github-api-version": "2022-11-28",
+  "user-agent": "countersign",
+};
+
+export const appSetting = s.object(
+  "The GitHub App as which the bot acts, instead of `tokenEnv`.",
+  ["id", "installation", "privateKeyEnv"],
+  {
+    id: s.whole("The App ID.", { minimum: 1 }),
+    installation: s.whole("The ID of its installation.", { minimum: 1 }),
+    privateKeyEnv: s.variable("The environment variable with its private key (PEM)."),
+  },
+);
+
+export function checkApp(written: Json): readonly s.Problem[] {
+  if (at(written, "app") === undefined) return [];
+  const others = [...(at(written, "tokenEnv") === undefined ? [] : [["tokenEnv"]]), ...authorizationsIn(written)];
+  return others.map((path) => ({ path, says: `Write either “app” or “${path.join(".")}”.` }));
+}
 
 export interface Credential {
   client(): Promise<JsonApi | Refusal>;
@@ -17,6 +41,8 @@ interface App {
   readonly installation: number;
   readonly privateKeyEnv: string;
   readonly pem: string;
+  /** Default: all that the App has. */
+  readonly permissions?: Readonly<Record<string, string>>;
 }
 
 /** An installation token lasts an hour. */
@@ -65,11 +91,12 @@ function jwtOf({ id }: App, key: KeyObject, nowMs: number): string {
   return `${signed}.${sign("sha256", Buffer.from(signed), key).toString("base64url")}`;
 }
 
-async function installed(asApp: JsonApi, { installation }: App): Promise<JsonApi | Refusal> {
+async function installed(asApp: JsonApi, { installation, permissions }: App): Promise<JsonApi | Refusal> {
   const answer = await asApp.send({
     method: "POST",
     path: `/app/installations/${installation}/access_tokens`,
     isRead: true,
+    ...(permissions && { body: { permissions } }),
   });
   if (answer.kind === "refused") return answer.refusal;
   if (answer.status === 404) return asApp.says(`the App has no installation ${installation}`);

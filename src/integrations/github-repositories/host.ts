@@ -1,0 +1,87 @@
+// Reads and commits to a repository of GitHub. Source: docs.github.com/rest/git.
+
+import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { CommitInfo, HostAnswer } from "../../core/ports/git.ts";
+import { commitOf, entryIn, ifValid } from "../system/git/answers.ts";
+import { Calls, type Connection, inPath, Refused } from "../system/git/calls.ts";
+import { githubWeb } from "../system/git/clone-url.ts";
+import type { CheckedCommit, Host } from "../system/git/host.ts";
+import { protectionOf } from "./protection.ts";
+import { pullRequests } from "./pull-requests.ts";
+
+export function githubHost(connection: Connection, as: "app" | "token"): Host {
+  const { api, name } = connection;
+  const calls = new Calls(connection, `/repos/${name}`);
+  return {
+    ...pullRequests(calls),
+    calls,
+    web: githubWeb(api.base.href),
+    commitPath: "/commit/",
+    async checkWritable() {
+      const found = await calls.read("");
+      const mayPush = as === "app" ? await isInstalled(connection, found) : at(found, "permissions", "push") === true;
+      return mayPush && at(found, "archived") !== true ? null : api.says(`the bot can't write to ${name}`);
+    },
+    async branchHead(branch) {
+      const found = await calls.find(`/git/ref/heads/${inPath(branch)}`);
+      return found === null ? null : textAt(found, "object", "sha");
+    },
+    async list(_commit, folder) {
+      const found = await calls.read(`/git/trees/${folder.id}`);
+      if (at(found, "truncated") !== false) throw new Refused(api.says(`a folder of ${name} is too large to list`));
+      return listAt(found, "tree").map((one) => entryIn(folder, one));
+    },
+    blob: (id) => calls.base64(`/git/blobs/${id}`),
+    archive: (commit) => calls.download(`/zipball/${commit}`),
+    async commitsBetween(from, to) {
+      const found = await calls.read(`/compare/${from}...${to}`);
+      const commits = listAt(found, "commits").map(commitOf).reverse();
+      return { commits, isComplete: commits.length === numberAt(found, -1, "total_commits") };
+    },
+    needsPullRequest: async (branch) => (await protectionOf(calls, branch)).needsPullRequest,
+    commit: (wanted) => commit(calls, wanted),
+    deleteBranch: (branch) =>
+      calls.write({ method: "DELETE", path: `/git/refs/heads/${inPath(branch)}`, value: () => true }),
+  };
+}
+
+/** An App can read any public repository, and `permissions` says nothing about its token. */
+async function isInstalled(connection: Connection, repository: Json): Promise<boolean> {
+  for await (const one of new Calls(connection, "/installation").each("/repositories", { key: "repositories" }))
+    if (at(one, "id") === at(repository, "id")) return true;
+  return false;
+}
+
+/** Only the last call changes the repository. It is no fast-forward, and is refused, if the branch has moved. */
+async function commit(calls: Calls, wanted: CheckedCommit): Promise<HostAnswer<CommitInfo>> {
+  const { branch, parent, message } = wanted;
+  const store = async (path: string, body: Json): Promise<Json> => {
+    const answer = await calls.write({
+      method: "POST",
+      path,
+      body,
+      value: (made) => (textAt(made, "sha") ? made : null),
+    });
+    if (answer.kind === "done") return answer.value;
+    throw new Refused(
+      answer.kind === "refused" ? answer.refusal : calls.api.unreachable("it did not store the commit"),
+    );
+  };
+  const tree: Json[] = [];
+  for (const { path, mode, base64 } of wanted.files) {
+    const blob = await store("/git/blobs", { content: base64, encoding: "base64" });
+    tree.push({ path, mode, type: "blob", sha: textAt(blob, "sha") });
+  }
+  const before = textAt(await calls.read(`/git/commits/${parent}`), "tree", "sha");
+  // Without a base tree, the commit would delete every other file.
+  if (before === "") throw calls.notUnderstood();
+  const after = textAt(await store("/git/trees", { base_tree: before, tree }), "sha");
+  const made = commitOf(await store("/git/commits", { message, tree: after, parents: [parent] }));
+  return calls.write({
+    ...(wanted.isNewBranch
+      ? { method: "POST", path: "/git/refs", body: { ref: `refs/heads/${branch}`, sha: made.id } }
+      : { method: "PATCH", path: `/git/refs/heads/${inPath(branch)}`, body: { sha: made.id, force: false } }),
+    moved: /^422 .*(not a fast.forward|already exists|does not exist|cannot be updated)/i,
+    value: (body) => (textAt(body, "object", "sha") === made.id ? ifValid(made) : null),
+  });
+}

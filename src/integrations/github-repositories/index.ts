@@ -1,0 +1,39 @@
+// Defines GitHub as a Git host, on which the bot acts as an App or with a token.
+
+import * as s from "../../core/config/settings.ts";
+import { defineSystem } from "../system/define.ts";
+import { type GitServer, openServer } from "../system/git/repository.ts";
+import { repositories } from "../system/git/settings.ts";
+import { appCredential, appSetting, checkApp, githubHeaders } from "../system/github-app.ts";
+import { githubHost } from "./host.ts";
+
+const settings = s.object(
+  "Its own settings.",
+  ["repositories"],
+  { repositories, app: appSetting },
+  { check: checkApp },
+);
+
+/** The token gets no more than these, and GitHub gives none if the App lacks one. */
+const permissions = { contents: "write", pull_requests: "write", checks: "read", statuses: "read" };
+
+export const githubRepositories = defineSystem<GitServer, s.ValueOf<typeof settings>>({
+  name: "github-repositories",
+  title: "GitHub repositories",
+  settings,
+  headers: githubHeaders,
+  open(api, own, named) {
+    const { app } = own;
+    const credential =
+      app && appCredential(api, { ...app, permissions, pem: named?.(app.privateKeyEnv) ?? "" }, Date.now);
+    return openServer(
+      (connection) => githubHost(connection, app === undefined ? "token" : "app"),
+      own,
+      api,
+      credential,
+    );
+  },
+  examine: (server) => server.examine(),
+  repositories: (server) => server.repositories,
+  fakeSystem: async () => (await import("./fake.ts")).fakeGithubRepositories(),
+});

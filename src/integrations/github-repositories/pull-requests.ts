@@ -1,0 +1,110 @@
+// Opens, reads and merges the pull requests of GitHub. Source: docs.github.com/rest/pulls.
+
+import { at, type Json, numberAt, textAt } from "../../core/json/json.ts";
+import { blockOfChecks, type CheckResult, stillLooking, unblocked } from "../system/git/answers.ts";
+import type { Calls } from "../system/git/calls.ts";
+import type { Block, HostedPullRequest, PullRequests } from "../system/git/host.ts";
+import { protectionOf } from "./protection.ts";
+
+const allowedBy: Readonly<Record<string, string>> = {
+  merge: "allow_merge_commit",
+  squash: "allow_squash_merge",
+  rebase: "allow_rebase_merge",
+};
+
+export function pullRequests(calls: Calls): PullRequests {
+  const pullOf = (pull: Json): HostedPullRequest => {
+    const isMerged = at(pull, "merged") === true;
+    return {
+      number: numberAt(pull, 0, "number"),
+      url: textAt(pull, "html_url"),
+      state: isMerged ? "merged" : textAt(pull, "state") === "open" ? "open" : "closed",
+      head: textAt(pull, "head", "sha"),
+      base: textAt(pull, "base", "ref"),
+      // Before the merge, this is a trial merge.
+      mergedAs: (isMerged && textAt(pull, "merge_commit_sha")) || null,
+      createdAtMs: Date.parse(textAt(pull, "created_at")),
+      block: () => blockOf(calls, pull),
+    };
+  };
+  return {
+    pullRequest: async (number) => pullOf(await calls.read(`/pulls/${number}`)),
+    openPullRequest: ({ branch, ...rest }) =>
+      calls.write({
+        method: "POST",
+        path: "/pulls",
+        body: { ...rest, head: branch },
+        moved: /^422 .*already exists/,
+        value: (body) => (numberAt(body, 0, "number") > 0 ? pullOf(body) : null),
+      }),
+    async findPullRequest(branch) {
+      const query = { head: `${calls.name.split("/")[0]}:${branch}`, state: "all", sort: "created", direction: "desc" };
+      for await (const pull of calls.each("/pulls", { query }))
+        if (at(pull, "head", "ref") === branch && at(pull, "head", "repo", "id") === at(pull, "base", "repo", "id"))
+          return numberAt(pull, 0, "number");
+      return null;
+    },
+    async merge({ number, head, base }) {
+      const repository = await calls.read("");
+      const { methods } = await protectionOf(calls, base);
+      const method = methods.find((one) => at(repository, allowedBy[one] ?? "") !== false);
+      if (method === undefined)
+        return { kind: "refused", refusal: calls.api.says(`no merge method is allowed for ${base}`) };
+      // A squash would otherwise take its message from the repository's settings.
+      const message = method === "squash" ? textAt(await calls.read(`/git/commits/${head}`), "message") : "";
+      const [title = "", ...lines] = message.split("\n");
+      return calls.write({
+        method: "PUT",
+        path: `/pulls/${number}/merge`,
+        body: {
+          sha: head,
+          merge_method: method,
+          ...(title && { commit_title: title, commit_message: lines.join("\n").trim() }),
+        },
+        moved: /^409|^405 Base branch was modified/,
+        value: (body) => (at(body, "merged") === true && textAt(body, "sha")) || null,
+      });
+    },
+    closePullRequest: (number) =>
+      calls.write({
+        method: "PATCH",
+        path: `/pulls/${number}`,
+        body: { state: "closed" },
+        moved: /^422/,
+        value: () => true,
+      }),
+  };
+}
+
+/** By `mergeable_state`, which is `blocked` also for a caller who may bypass the rules. */
+const states: ReadonlyMap<string, Block> = new Map([
+  ["clean", unblocked],
+  ["has_hooks", unblocked],
+  ["unstable", { blockedBy: "checks", says: "not all checks have passed" }],
+  ["blocked", { blockedBy: "review", says: "the branch's protection asks for a review, or has another unmet rule" }],
+  ["draft", { blockedBy: "review", says: "it is a draft" }],
+  ["dirty", { blockedBy: "conflict", says: "it conflicts with the base branch" }],
+  ["behind", { blockedBy: "conflict", says: "the base branch has moved, and takes only branches that are up to date" }],
+]);
+
+async function blockOf(calls: Calls, pull: Json): Promise<Block> {
+  const said = states.get(at(pull, "draft") === true ? "draft" : textAt(pull, "mergeable_state")) ?? stillLooking;
+  if (said.blockedBy === "conflict") return said;
+  const protection = await protectionOf(calls, textAt(pull, "base", "ref"));
+  if (protection.hasMergeQueue)
+    return { blockedBy: "failed", says: "the branch has a merge queue, which the bot does not use" };
+  const commit = `/commits/${textAt(pull, "head", "sha")}`;
+  const runs = await calls.all(`${commit}/check-runs`, { key: "check_runs" });
+  const statuses = await calls.all(`${commit}/status`, { key: "statuses" });
+  const checks = [
+    ...runs.map((one) => checkOf(textAt(one, "name"), textAt(one, "conclusion") || "pending")),
+    ...statuses.map((one) => checkOf(textAt(one, "context"), textAt(one, "state"))),
+  ];
+  const missing = protection.checks.filter((name) => !checks.some((one) => one.name === name));
+  return blockOfChecks(checks, missing) ?? said;
+}
+
+function checkOf(name: string, result: string): CheckResult {
+  if (["success", "neutral", "skipped"].includes(result)) return { name, state: "passed" };
+  return { name, state: ["pending", "action_required"].includes(result) ? "pending" : "failed" };
+}

@@ -1,0 +1,97 @@
+// Reads and commits to a project of GitLab. Source: docs.gitlab.com/api/repositories and /api/commits.
+
+import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { CommitInfo, HostAnswer } from "../../core/ports/git.ts";
+import { entryIn, ifValid, matchesGlob } from "../system/git/answers.ts";
+import { Calls, type Connection } from "../system/git/calls.ts";
+import type { CheckedCommit, Host } from "../system/git/host.ts";
+import { mergeRequests } from "./merge-requests.ts";
+
+const developer = 30;
+const branchPath = (branch: string): string => `/repository/branches/${encodeURIComponent(branch)}`;
+
+export function gitlabHost(connection: Connection): Host {
+  const { api, name } = connection;
+  const calls = new Calls(connection, `/api/v4/projects/${encodeURIComponent(name)}`);
+  return {
+    ...mergeRequests(calls),
+    calls,
+    web: api.base.href,
+    commitPath: "/-/commit/",
+    async checkWritable() {
+      const found = await calls.read("");
+      const levels = ["project_access", "group_access"].map((key) =>
+        numberAt(found, 0, "permissions", key, "access_level"),
+      );
+      const isWritable = Math.max(...levels) >= developer && at(found, "archived") !== true;
+      return isWritable ? null : api.says(`the bot can't write to ${name}`);
+    },
+    async branchHead(branch) {
+      const found = await calls.find(branchPath(branch));
+      return found === null ? null : textAt(found, "commit", "id");
+    },
+    async list(ref, folder) {
+      const entries = await calls.all("/repository/tree", {
+        query: { ref, ...(folder.path && { path: folder.path }) },
+      });
+      // Before 17.7, GitLab lists nothing for what does not exist. Git has no empty folders.
+      if (entries.length === 0) throw calls.notUnderstood();
+      return entries.map((one) => entryIn(folder, one));
+    },
+    blob: (id) => calls.base64(`/repository/blobs/${id}`),
+    archive: (commit) => calls.download(`/repository/archive.zip?sha=${commit}&include_lfs_blobs=false`),
+    async commitsBetween(from, to) {
+      const commits = at(await calls.read("/repository/compare", { from, to }), "commits");
+      if (!Array.isArray(commits)) throw calls.notUnderstood();
+      return { commits: commits.map(commitOf).reverse(), isComplete: true };
+    },
+    needsPullRequest: (branch) => needsMergeRequest(calls, branch),
+    commit: (wanted) => commit(calls, wanted),
+    deleteBranch: (branch) => calls.write({ method: "DELETE", path: branchPath(branch), value: () => true }),
+  };
+}
+
+function commitOf(commit: Json): CommitInfo {
+  return {
+    id: textAt(commit, "id"),
+    parents: listAt(commit, "parent_ids").map((one) => textAt(one)),
+    message: textAt(commit, "message"),
+    author: textAt(commit, "author_name"),
+  };
+}
+
+/** Whoever may push to a protected branch skips its pipelines and approvals. */
+async function needsMergeRequest(calls: Calls, branch: string): Promise<boolean> {
+  const found = await calls.find(branchPath(branch));
+  if (at(found, "protected") !== true) return false;
+  if (at(found, "can_push") !== true) return true;
+  if (at(await calls.read(""), "only_allow_merge_if_pipeline_succeeds") === true) return true;
+  const protections = await calls.all("/protected_branches");
+  const covers = (one: Json) => matchesGlob(textAt(one, "name"), branch);
+  if (protections.some((one) => covers(one) && at(one, "code_owner_approval_required") === true)) return true;
+  // The free edition has no approval rules.
+  const rules = listAt(await calls.find("/approval_rules", { per_page: "100" }));
+  return rules.some((rule) => {
+    const branches = listAt(rule, "protected_branches");
+    return numberAt(rule, 0, "approvals_required") > 0 && (branches.length === 0 || branches.some(covers));
+  });
+}
+
+async function commit(calls: Calls, wanted: CheckedCommit): Promise<HostAnswer<CommitInfo>> {
+  const { branch, parent, message } = wanted;
+  const actions: Json[] = [];
+  for (const { path, base64 } of wanted.files) {
+    const file = await calls.read(`/repository/files/${encodeURIComponent(path)}`, { ref: parent });
+    const last = textAt(file, "last_commit_id");
+    // Without it, GitLab would overwrite whatever is there.
+    if (last === "") throw calls.notUnderstood();
+    actions.push({ action: "update", file_path: path, content: base64, encoding: "base64", last_commit_id: last });
+  }
+  return calls.write({
+    method: "POST",
+    path: "/repository/commits",
+    body: { branch, commit_message: message, actions, ...(wanted.isNewBranch && { start_sha: parent }) },
+    moved: /^400 .*(has changed since|already exists|doesn't exist|Could not update|when you are on a branch)/,
+    value: (body) => ifValid(commitOf(body)),
+  });
+}

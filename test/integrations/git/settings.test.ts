@@ -1,0 +1,115 @@
+// Tests the configuration of Git hosts, and which addresses mean a configured repository.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { checkPolicy } from "../../../src/approvals/lint/check.ts";
+import { isConfigErrors, loadConfig, withPolicy } from "../../../src/config/load.ts";
+import { renderConfigErrors } from "../../../src/config/problem.ts";
+import type { Config } from "../../../src/core/config/config.ts";
+import { sections, systems } from "../../../src/integrations/index.ts";
+import { openSystems } from "../../../src/integrations/system/open.ts";
+
+const context = { verbs: ["status"], check: checkPolicy, sections };
+const rest = `
+clusters: [{ name: production, environment: production, kubeconfig: /etc/kubeconfig }]
+channels: { approvals: "#a", audit: "#b" }
+audit: { checkpoints: /mnt/checkpoints }
+policy: { rules: [{ name: reads, when: { actions: read }, allow: true }] }
+`;
+const load = (text: string) => loadConfig(rest + text, "countersign.yaml", context);
+
+function valid(config: ReturnType<typeof load>): Config {
+  assert.ok(!isConfigErrors(config), isConfigErrors(config) ? renderConfigErrors(config) : "");
+  return config;
+}
+
+const server = (url: string, ...repositories: string[]) => `{ url: "${url}", repositories: [${repositories}] }`;
+const repositoriesOf = (config: Config) => openSystems(systems, config, () => undefined).repositories();
+
+test("Guarantee (git): a change of the configured repositories needs approval", () => {
+  for (const host of ["gitea", "github-repositories", "gitlab-repositories"]) {
+    const written = (more: string) =>
+      valid(load(`${host}: [${server("https://git.example.com", `{ name: a/b${more} }`)}]`));
+    const changed = written(", delivery: commit");
+    for (const [accepted, deliveries] of [
+      [written(""), ["pullRequest"]],
+      [valid(load("")), []],
+    ] as const) {
+      assert.notEqual(changed.policy.digest, accepted.policy.digest);
+      const active = repositoriesOf(valid(withPolicy(changed, accepted.policySource, context)));
+      assert.deepEqual(
+        active.map(({ settings }) => settings.delivery),
+        deliveries,
+      );
+    }
+  }
+});
+
+test("settings have their defaults", () => {
+  const one = "{ name: a/b, places: [{ workload: production:shop/web, value: image, file: values.yaml }] }";
+  assert.deepEqual(repositoriesOf(valid(load(`gitea: [${server("https://git.example.com", one)}]`)))[0]?.settings, {
+    name: "a/b",
+    delivery: "pullRequest",
+    branches: [],
+    mergeWithinMs: 3_600_000,
+    checksStartWithinMs: 30_000,
+    urls: [],
+    allowedRemotes: [],
+    places: [{ workload: "production:shop/web", value: "image", file: "values.yaml", container: null, path: null }],
+  });
+});
+
+test("a repository that is listed twice, or whose name is a path out, is an error", () => {
+  const url = "https://api.github.com";
+  for (const [servers, says] of [
+    [server(url, "{ name: a/b }", "{ name: A/B }"), /List each repository once/],
+    [server(url, "{ name: a/b }", '{ name: a/c, urls: ["git@github.com:a/b.git"] }'), /List each repository once/],
+    [`${server(url, "{ name: a/b }")}, { name: other, url: "${url}/", repositories: [{ name: a/b }] }`, /once/],
+    [server(url, "{ name: a/../b }"), /a\/\.\.\/b/],
+  ] as const) {
+    const config = load(`github-repositories: [${servers}]`);
+    assert.ok(isConfigErrors(config), servers);
+    assert.match(renderConfigErrors(config), says);
+  }
+});
+
+for (const [host, url, page, same, other] of [
+  [
+    "github-repositories",
+    "https://api.github.com",
+    "https://github.com/acme/deploy/commit/1",
+    [
+      "https://github.com/Acme/deploy.git/",
+      "git@github.com:acme/deploy",
+      "ssh://git@ssh.github.com:443/acme/deploy.git",
+    ],
+    [
+      "https://github.com/acme/deploy-2",
+      "https://github.com@example.com/acme/deploy",
+      "oci://github.com/acme/deploy",
+      "",
+    ],
+  ],
+  [
+    "github-repositories",
+    "https://api.example.com/api/v3",
+    "https://api.example.com/acme/deploy/commit/1",
+    ["https://user@api.example.com:443/acme/deploy", "http://git.svc:3000/acme/deploy"],
+    ["https://example.com/acme/deploy", "https://api.example.com:8443/acme/deploy", "http://git.svc/acme/deploy"],
+  ],
+  [
+    "gitlab-repositories",
+    "https://example.com/gitlab/",
+    "https://example.com/gitlab/acme/deploy/-/commit/1",
+    ["https://example.com/gitlab/acme/deploy.git", "ssh://git@example.com:22/acme/deploy.git"],
+    ["https://example.com/acme/deploy", "ssh://git@example.com:2222/acme/deploy", "git@example.com:other/acme/deploy"],
+  ],
+] as const)
+  test(`a repository at ${url} is known by each spelling of its address, and by no other`, () => {
+    const one = '{ name: acme/deploy, urls: ["http://git.svc:3000/acme/deploy.git"] }';
+    const [repository] = repositoriesOf(valid(load(`${host}: [${server(url, one)}]`)));
+    assert.equal(repository?.commitUrl("1"), page);
+    assert.deepEqual(
+      [...same, ...other].filter((address) => repository?.matches(address)),
+      same,
+    );
+  });
