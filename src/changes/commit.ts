@@ -2,12 +2,12 @@
 
 import type { Json } from "../core/json/json.ts";
 import { type CommitChange, committedObjects } from "../core/records/git.ts";
-import { plural } from "../core/text/plural.ts";
+import { counted } from "../core/text/plural.ts";
 import { visible } from "../core/text/visible.ts";
 import type { ChangeView, DigestContext } from "./change-view.ts";
 import { objectView } from "./object.ts";
 import { identityOf } from "./object-content.ts";
-import { objectLines } from "./release.ts";
+import { objectLines, onlyShown } from "./release.ts";
 
 export function commitView(change: CommitChange): ChangeView {
   const { system, identity, repository, branch, delivery, files, apps, objects, waiting } = change;
@@ -28,7 +28,7 @@ export function commitView(change: CommitChange): ChangeView {
     waiting.objects.length === 0
       ? []
       : [
-          `The sync also deploys ${plural(waiting.commits.length, "waiting commit")}:`,
+          `The sync also deploys ${counted(waiting.commits.length, "waiting commit")}:`,
           ...waiting.commits.map(({ id, says }) => visible(`  ${id.slice(0, 7)} ${says}`)),
           ...waiting.objects.flatMap(objectLines),
         ];
@@ -37,7 +37,9 @@ export function commitView(change: CommitChange): ChangeView {
   const content = (under: DigestContext): Json => ({
     ...meaning,
     apps: apps.map((one) => ({ ...one, app: identityOf(one.app, under.identities) })),
-    objects: all.map((one) => objectView(one).content(under)),
+    objects: objects.map((one) => objectView(one).content(under)),
+    // The fingerprints bind their content.
+    waiting: waiting.objects.map(({ object }) => identityOf(object, under.identities)),
   });
   return {
     name,
@@ -45,7 +47,7 @@ export function commitView(change: CommitChange): ChangeView {
     recorded: name,
     lock: `${name} (${branch})`,
     typed: objects[0]?.object.name ?? repository,
-    holdsSecrets: all.some((one) => objectView(one).holdsSecrets),
+    holdsSecrets: false,
     diff,
     lines,
     card: () => ({ kind: "lines", title: `${how} of ${repository}`, lines: lines() }),
@@ -56,4 +58,10 @@ export function commitView(change: CommitChange): ChangeView {
     content,
     risks: () => [],
   };
+}
+
+/** The apps make the calls, so a plan keeps only what people may see. */
+export function commitAsShown(change: CommitChange): CommitChange {
+  const waiting = { ...change.waiting, objects: change.waiting.objects.map(onlyShown) };
+  return { ...change, objects: change.objects.map(onlyShown), waiting };
 }

@@ -4,7 +4,7 @@ import { at, type Json } from "../core/json/json.ts";
 import { exactName, fullName } from "../core/kube/kube.ts";
 import type { Implied, Place } from "../core/policy/policy.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
-import type { Invocation, Plan, TypedObject } from "../core/records/plan.ts";
+import { allObjectChanges, type Invocation, type Plan, type TypedObject } from "../core/records/plan.ts";
 import type { VerbTraits } from "../core/verbs/verb-traits.ts";
 import { imagesIn } from "../kubernetes/images-in.ts";
 import { placeOf, placesOfChange } from "./object-places.ts";
@@ -33,7 +33,7 @@ export function impliedByPlan(
   asked: InvocationWithIntent,
   environmentOf: (cluster: string) => string,
 ): readonly Implied[] {
-  const objects = changes.flatMap((one) => (one.kind === "release" ? one.objects : one.kind === "object" ? [one] : []));
+  const objects = allObjectChanges(changes);
   const typed = typedObjects.filter(({ runBy }) => runBy === undefined);
   const placeOfTyped = ({ object, labels }: TypedObject): Place => ({
     ...placeOf(object),

@@ -63,13 +63,14 @@ export function objectLines(change: PreviewedChange): readonly string[] {
   return [`${operationLabelOf(change)} ${fullName(change.object)}`, ...fields.map((line) => `  ${line}`)];
 }
 
+export function onlyShown(change: PreviewedChange): PreviewedChange {
+  const { kind, object, operation, call } = change;
+  const { before, after } = shownOf(change);
+  return { kind, object, operation, call, before, after };
+}
+
 /** Helm reads the release itself, so a plan keeps only what people may see. */
 export function asShown(change: ReleaseChange): ReleaseChange {
-  const shown = (one: PreviewedChange): PreviewedChange => {
-    const { kind, object, operation, call } = one;
-    const { before, after } = shownOf(one);
-    return { kind, object, operation, call, before, after };
-  };
-  const hooks = change.hooks.map((hook) => ({ ...shown(hook), events: hook.events }));
-  return { ...change, objects: change.objects.map(shown), hooks };
+  const hooks = change.hooks.map((hook) => ({ ...onlyShown(hook), events: hook.events }));
+  return { ...change, objects: change.objects.map(onlyShown), hooks };
 }

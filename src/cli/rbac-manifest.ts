@@ -1,8 +1,9 @@
 // Builds the RBAC manifest of one cluster from the configuration, without asking the cluster.
 
 import type { ClusterConfig, Config, ImpersonationConfig } from "../core/config/config.ts";
-import type { JsonObject } from "../core/json/json.ts";
+import { type JsonObject, listAt } from "../core/json/json.ts";
 import { catalogueManifests, grantedRoles } from "../features/access/model/manifests.ts";
+import { systems } from "../integrations/index.ts";
 import { type BotAccount, type ListedKind, rbacObjects } from "../kubernetes/rbac.ts";
 import { accountObjects } from "../kubernetes/rbac-accounts.ts";
 import { ownRbacObjects } from "../kubernetes/rbac-own.ts";
@@ -70,6 +71,7 @@ function rightsOf(config: Config, cluster: ClusterConfig, options: RbacOptions):
     standing: options.standing === true,
     watchesSecrets: options.watchSecrets === true || cluster.watchTlsSecrets === true,
     watchesApps: options.watchApps === true,
+    commits: systems.some((one) => one.repositories !== undefined && listAt(config.file, one.name).length > 0),
     hasUid: (mapping?.uidClaim ?? null) !== null,
     extraKeys: Object.keys(mapping?.extra ?? {}),
     constrained: options.constrained,

@@ -26,7 +26,9 @@ export interface ReadRule extends Rule {
 }
 
 export type OwnRbacInput = WriteInput &
-  Pick<RbacInput, "bot" | "namespaces" | "watchesSecrets" | "watchesApps"> & { readonly reads: readonly ReadRule[] };
+  Pick<RbacInput, "bot" | "namespaces" | "watchesSecrets" | "watchesApps" | "commits"> & {
+    readonly reads: readonly ReadRule[];
+  };
 
 /** The rights for reads and calls. The caches' rights come on top. */
 function ownRules(input: WriteInput & Pick<OwnRbacInput, "reads">): ScopedRules {

@@ -1,7 +1,7 @@
 // Generates the RBAC objects that a cluster needs: the bot's own rights, and those that an approval gives.
 
 import type { JsonObject } from "../core/json/json.ts";
-import { appKinds } from "../core/kube/gitops-app.ts";
+import { appKinds, gitRepositories } from "../core/kube/gitops-app.ts";
 import { approvedGroup } from "../core/kube/role.ts";
 import type { AccessRule } from "../core/verbs/action.ts";
 import {
@@ -53,6 +53,8 @@ export interface RbacInput {
   readonly watchesSecrets: boolean;
   /** The bot may list and watch Argo CD and Flux apps, which can hold Helm values. */
   readonly watchesApps?: boolean;
+  /** Repositories are configured, so the bot lists all apps and Flux sources that may read a changed file. */
+  readonly commits?: boolean;
   /** Groups that people are in, as the cluster knows them: the bot may act in these and the approved ones, and no other. */
   readonly groups: readonly string[];
   /** Users as the cluster knows them; null: the bot may act as a user of any name. */
@@ -113,7 +115,8 @@ export const reviewRule: Rule = {
 export const cacheRules = ({
   watchesSecrets,
   watchesApps,
-}: Pick<RbacInput, "watchesSecrets" | "watchesApps">): readonly Rule[] => [
+  commits,
+}: Pick<RbacInput, "watchesSecrets" | "watchesApps" | "commits">): readonly Rule[] => [
   {
     apiGroups: [""],
     resources: ["configmaps", "nodes", "pods", ...(watchesSecrets ? ["secrets"] : [])],
@@ -128,6 +131,11 @@ export const cacheRules = ({
     apiGroups: [group],
     resources: [resource],
     verbs: ["list", "watch"],
+  })),
+  ...(commits === true ? [...Object.values(appKinds), gitRepositories] : []).map(({ group, resource }) => ({
+    apiGroups: [group],
+    resources: [resource],
+    verbs: ["list"],
   })),
 ];
 

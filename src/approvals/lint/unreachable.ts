@@ -38,6 +38,7 @@ const further = [
   "subjects",
   "assurance",
   "onCall",
+  "repositories",
   "agent",
   "beneficiary",
   "withoutLabels",

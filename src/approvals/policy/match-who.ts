@@ -25,6 +25,13 @@ export function whatConditions(match: Match, question: Question): readonly Condi
   const { newRisks = [] } = match;
   const brought = question.risks.filter((risk) => question.newRisks?.includes(risk) !== false);
   if (newRisks.length > 0) ask("new risks", list(brought), newRisks, overlap(newRisks, brought));
+  const { repositories } = match;
+  if (repositories !== undefined) {
+    // Hosts ignore the case of a name.
+    const given = question.repository?.toLowerCase();
+    const wanted = repositories.map((one) => one.toLowerCase());
+    ask("repository", given ?? "none", repositories, given !== undefined && matchesAnyWildcard(wanted, given));
+  }
   for (const [argument, values] of Object.entries(match.args)) {
     const given = Object.hasOwn(question.args, argument) ? question.args[argument] : undefined;
     ask(`argument ${argument}`, given ?? "not given", values, given !== undefined && isTyped(argument, values, given));

@@ -110,9 +110,15 @@ function isSure({ match }: Rule, person: Person): boolean {
 function asksNothingElse(match: Match): boolean {
   const lists = [match.clusters, match.environments, match.namespaces, match.kinds, match.names, match.risks];
   const times = [match.hours, match.outside, match.calendars, match.outsideCalendars];
-  const others = [match.newRisks, match.withoutLabels, match.onCall, match.system, match.incident, ...times].map(
-    (list) => list ?? [],
-  );
+  const others = [
+    match.newRisks,
+    match.withoutLabels,
+    match.onCall,
+    match.system,
+    match.incident,
+    match.repositories,
+    ...times,
+  ].map((list) => list ?? []);
   const maps = [match.labels, match.args];
   if (match.quality !== undefined) return false;
   if (match.if !== undefined || match.ci !== undefined || match.beneficiary !== undefined) return false;

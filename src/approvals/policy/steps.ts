@@ -16,6 +16,7 @@ export function stepQuestionsOf({
   incidents,
   ci,
   gates,
+  repository,
 }: Question): readonly (Question & StepQuestion)[] {
   return steps.map((step) => ({
     ...step,
@@ -25,6 +26,7 @@ export function stepQuestionsOf({
     ...(incidents === undefined ? {} : { incidents }),
     ...(ci === undefined ? {} : { ci }),
     ...(gates === undefined ? {} : { gates }),
+    ...(repository === undefined ? {} : { repository }),
     ...(reason === undefined ? {} : { reason }),
   }));
 }

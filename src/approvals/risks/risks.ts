@@ -3,6 +3,7 @@ import { changeView } from "../../changes/view.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { PlannedAccess } from "../../core/records/access.ts";
+import { committedObjects } from "../../core/records/git.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type PlannedChange } from "../../core/records/plan.ts";
 import { accessRisks } from "./access.ts";
@@ -34,6 +35,7 @@ export function riskFactsOf(changes: readonly PlannedChange[], access?: PlannedA
 
 function factsOf(change: PlannedChange): readonly RiskFact[] {
   if (change.kind === "release") return riskFactsOf([...change.objects, ...change.hooks]);
+  if (change.kind === "commit") return riskFactsOf(committedObjects(change));
   return [...changeView(change).risks(), ...objectChanges([change]).flatMap(objectRisks)];
 }
 

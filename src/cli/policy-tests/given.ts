@@ -54,6 +54,7 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Read
       ...(incident === null || "says" in incident ? {} : { incident }),
       ...(given.ci === undefined ? {} : { ci: given.ci }),
       ...(given.quality === undefined ? {} : { gates: given.quality }),
+      ...(given.repository === undefined ? {} : { repository: given.repository }),
       risks: given.risks,
       ...(given.newRisks === undefined ? {} : { newRisks: given.newRisks }),
       dryRun: given.dryRun ?? parsedCommand.dryRun,

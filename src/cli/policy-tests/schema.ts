@@ -63,6 +63,7 @@ export const given = s.object("What is asked: a `command`, or a `verb` with its 
   at: moment("The time. Default: a Wednesday at noon, UTC."),
   reason: s.text("The reason."),
   dryRun: s.flag("Only a dry run."),
+  repository: s.text("The Git repository that gets the commit. Default: the change is direct."),
   ci: s.map(
     "CI results by workflow: `acme/shop/ci.yml`, or `acme/shop/ci.yml@main` for a branch. Default: unknown.",
     s.choice(ciResults)("The result."),

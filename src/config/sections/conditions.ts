@@ -60,6 +60,7 @@ const aboutPlan = {
   system: s.names(
     "Outside systems, such as `prometheus`, or an access target by its name. A rule that allows must name the system.",
   ),
+  repositories: s.names("The change is a commit to one of these Git repositories, such as `acme/deploy`."),
   namespaces: s.names("Namespaces of the objects.", { default: [] }),
   kinds: s.names("Kinds as `kubectl get -o name` prints them: `deployment.apps`, `configmap`.", { default: [] }),
   names: s.names("Names of the objects.", { default: [] }),

@@ -6,6 +6,8 @@ export const appKinds = {
   helmRelease: { group: "helm.toolkit.fluxcd.io", resource: "helmreleases" },
 } as const;
 
+export const gitRepositories = { group: "source.toolkit.fluxcd.io", resource: "gitrepositories" } as const;
+
 export const appResources = Object.values(appKinds).map(({ group, resource }) => `${resource}.${group}`);
 
 /** Worst first. */

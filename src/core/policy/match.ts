@@ -42,6 +42,8 @@ export interface Match {
   readonly risks: readonly RiskKind[];
   /** At least one of these, brought by the change itself. */
   readonly newRisks?: readonly RiskKind[];
+  /** The change is a commit to one of these. */
+  readonly repositories?: readonly string[];
   /** Argument → values, any of which matches. */
   readonly args: Readonly<Record<string, readonly string[]>>;
   /** `issuer#sub` of a sign-in, or a member id of Slack. */

@@ -43,6 +43,8 @@ export interface Question {
   readonly impliedBy?: string;
   /** Absent if not looked up. Rules about incidents then restrict, and permit nothing. */
   readonly incidents?: IncidentFacts;
+  /** The Git repository that gets a commit. Absent: the change is direct. */
+  readonly repository?: string;
   readonly commit?: Commit;
   /** By `ciKey`. A missing result restricts, and permits nothing. */
   readonly ci?: Readonly<Record<string, CiResult>>;

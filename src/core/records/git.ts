@@ -1,6 +1,7 @@
 // Types for a change that is made by a commit, with the objects that the apps will change for it.
 
 import type { ObjectRef } from "../kube/kube.ts";
+import type { SameAs } from "./helm.ts";
 import type { PreviewedChange } from "./object-change.ts";
 
 export type Delivery = "commit" | "pullRequest";
@@ -55,6 +56,8 @@ export interface CommitChange {
   readonly objects: readonly PreviewedChange[];
   /** What the bot's sync deploys besides, because it waits in the branch. */
   readonly waiting: { readonly commits: readonly WaitingCommit[]; readonly objects: readonly PreviewedChange[] };
+  /** The other verbs that would make the same changes. The policy is asked about each. */
+  readonly sameAs: readonly SameAs[];
 }
 
 export function commitIn(changes: readonly { readonly kind: string }[]): CommitChange | undefined {

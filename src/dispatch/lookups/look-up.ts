@@ -2,7 +2,7 @@
 
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { objectChanges, type Plan } from "../../core/records/plan.ts";
+import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
 import type { LookupLine, Lookups, ReadRights } from "../../core/records/request-context.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { counted } from "../../core/text/plural.ts";
@@ -31,7 +31,7 @@ export interface Subjects {
 
 /** null where there is nothing to look up. Makes no call. */
 export function subjectsOf(plan: Plan): Subjects | null {
-  const changes = plan.changes.flatMap((one) => (one.kind === "release" ? one.objects : objectChanges([one])));
+  const changes = allObjectChanges(plan.changes);
   const existing = [...changes.filter(({ operation }) => operation !== "create"), ...(plan.typedObjects ?? [])];
   const objects = [...new Map(existing.map(({ object }) => [fullName(object), object])).values()];
   const workloads = objects.filter((object) => isAmong(workloadKinds, object));

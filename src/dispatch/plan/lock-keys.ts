@@ -10,7 +10,8 @@ export function lockKeys(plan: Plan): readonly string[] {
   const release = releaseIn(plan.changes);
   // Helm applies the unchanged objects too, and would overwrite what another request writes during its hooks.
   const applied = release === undefined ? [] : [...changedObjects([release]), ...release.unchanged];
-  return [...new Set([...lockedChanges(plan), ...applied.map(fullName)])].sort();
+  const committed = changedObjects(plan.changes.filter(({ kind }) => kind === "commit"));
+  return [...new Set([...lockedChanges(plan), ...[...applied, ...committed].map(fullName)])].sort();
 }
 
 /** One key for each change: a release can have thousands of objects. */

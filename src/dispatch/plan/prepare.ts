@@ -12,6 +12,7 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { noSpans } from "../../core/ports/spans.ts";
 import { undoIfWorseParam } from "../../core/records/auto-undo.ts";
+import { commitIn } from "../../core/records/git.ts";
 import { membershipIn } from "../../core/records/membership.ts";
 import type { ObjectChange, PreviewedChange } from "../../core/records/object-change.ts";
 import {
@@ -62,14 +63,19 @@ async function planOf(deps: Planning, ports: Ports, input: PlanInput): Promise<P
   if (isRefusal(facts)) return facts;
   const decided = action.decide(facts, args, commandContext);
   if (isRefusal(decided)) return decided;
-  const changes = await previewAll(
+  const previewed = await previewAll(
     deps,
     ports.clusters,
     decided.changes.map((one) => asApproved(one, commandContext.approved)),
   );
-  if (isRefusal(changes)) return changes;
-  const draft = await throughRollouts(ports.clusters, decided, changes);
-  if (isRefusal(draft)) return draft;
+  if (isRefusal(previewed)) return previewed;
+  const followed = await throughRollouts(ports.clusters, decided, previewed);
+  if (isRefusal(followed)) return followed;
+  const direct = { draft: followed, changes: previewed };
+  const about = { intent: action.intent, clusters: ports.clusters, commandContext, digestKey: input.digestKey };
+  const routed = (await ports.planRoute?.({ ...direct, ...about })) ?? direct;
+  if (isRefusal(routed)) return routed;
+  const { draft, changes } = routed;
   const ownerNotes = await askOwners(ports.clusters, { changes, risks: draft.risks }, commandContext);
   if (isRefusal(ownerNotes)) return ownerNotes;
   const noToken = await checkMayCreateToken(ports.clusters, draft);
@@ -180,7 +186,9 @@ async function identitiesOf(
     identities.set(systemKey(change.system), system.identity);
   }
   const objects = [...objectChanges(changes), ...goals].flatMap((one) => ("object" in one ? [one.object] : []));
-  for (const { cluster: name } of objects) {
+  const commit = commitIn(changes);
+  const ofCommit = commit === undefined ? [] : commit.apps.map(({ app }) => app);
+  for (const { cluster: name } of [...objects, ...ofCommit]) {
     if (identities.has(name)) continue;
     const uid = (await clusters.get(name)?.identity()) ?? noSuchCluster(name);
     if (isRefusal(uid)) return uid;

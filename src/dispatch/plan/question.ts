@@ -16,6 +16,7 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Effects } from "../../core/ports/effects.ts";
 import type { People } from "../../core/ports/people.ts";
 import { undoIfWorseParam } from "../../core/records/auto-undo.ts";
+import { commitIn } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { type Invocation, objectChanges, type Plan, runbookChangeIn } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -75,8 +76,10 @@ export async function questionAbout(
     ...ofPlan.map((one) => ({ ...one, args: { ...one.args, ...named } })),
     ...withTypedPlaces([], command, typedPlacesOf(procedure?.steps ?? [])),
   ];
+  const repository = commitIn(plan.changes)?.repository;
   return questionOf({
     ...base(decided, asked),
+    ...(repository !== undefined && { repository }),
     verb: command.verb,
     typed,
     beneficiary,
@@ -103,7 +106,7 @@ export function alsoAsked(
   plan: Pick<Plan, "alsoDecidedAs" | "changes">,
   about: ReturnType<typeof aboutPlan>,
 ): readonly StepQuestion[] {
-  const planned = [plan.alsoDecidedAs ?? [], releaseIn(plan.changes)?.sameAs ?? []].flat();
+  const planned = [plan.alsoDecidedAs ?? [], (releaseIn(plan.changes) ?? commitIn(plan.changes))?.sameAs ?? []].flat();
   const { target } = invocation.args;
   const declared = (action.alsoDecidedAs ?? [])
     .filter((verb) => !planned.some((one) => one.verb === verb))

@@ -5,7 +5,7 @@ import { rolloutOf } from "../../changes/drafts/rollout.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { type Draft, type Goal, objectChanges, type PlannedChange } from "../../core/records/plan.ts";
+import { allObjectChanges, type Draft, type Goal, type PlannedChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
@@ -25,7 +25,7 @@ export async function throughRollouts(
   draft: Draft,
   changes: readonly PlannedChange[],
 ): Promise<Draft | Refusal> {
-  const all = changes.flatMap((one) => (one.kind === "release" ? one.objects : objectChanges([one])));
+  const all = allObjectChanges(changes);
   // A Scale has no template: `scale` looks for Rollouts itself.
   const deployments = all.filter(({ object, before }) => isDeployment(object) && before?.kind !== "Scale");
   let result: Draft | Refusal = draft;

@@ -3,7 +3,7 @@
 import { at, textAt } from "../../core/json/json.ts";
 import { fullName, labelsOf, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
-import { changedObjects, objectChanges, type Plan, type TypedObject } from "../../core/records/plan.ts";
+import { allObjectChanges, changedObjects, type Plan, type TypedObject } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { imagesIn } from "../../kubernetes/images-in.ts";
@@ -43,7 +43,7 @@ async function deploymentsBehind(
   changes: Plan["changes"],
   changed: readonly string[],
 ): Promise<readonly TypedObject[]> {
-  const all = changes.flatMap((one) => (one.kind === "release" ? one.objects : objectChanges([one])));
+  const all = allObjectChanges(changes);
   const found = all.map(async ({ object: rollout, before, after }): Promise<readonly TypedObject[]> => {
     const named = at(before ?? after, "spec", "workloadRef");
     if (!isRollout(rollout) || textAt(named, "kind") !== "Deployment") return [];

@@ -62,6 +62,7 @@ export async function withUndo(planning: UndoPlanning, input: PlanInput, plan: P
 
 function obstacleOf({ verb, changes, goals, undo, risks, end, followUp }: Plan): string | null {
   if (changes.length !== 1 || end !== undefined || followUp !== null) return "It is more than one change.";
+  if (changes[0]?.kind === "commit") return "It is a commit, and its undo would be another.";
   if (goals.some(({ kind }) => kind === "status"))
     return "An Argo Rollout runs these pods, and goes back by its own analysis or by `abort`.";
   if (undo.kind === "none" || undo.invocation.verb !== verb) return "No single command undoes it.";

@@ -1,9 +1,11 @@
 // Adds to a plan the copies of its objects that people may see, with secret values hidden.
 
+import { commitAsShown } from "../../changes/commit.ts";
 import { asShown } from "../../changes/release.ts";
 import { isJsonObject, type Json } from "../../core/json/json.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
+import { commitIn } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { objectChanges, type Plan, withObjects } from "../../core/records/plan.ts";
 import { secretValuesIn } from "../../kubernetes/redact-values.ts";
@@ -13,9 +15,11 @@ import { secretValuesIn } from "../../kubernetes/redact-values.ts";
  * more than it shows is stored encrypted.
  */
 export function withoutSecrets(plan: Plan, clusters: Clusters): Plan {
-  // A release is the only change of its plan.
+  // A release or a commit is the only change of its plan.
   const release = releaseIn(plan.changes);
   if (release !== undefined) return { ...plan, changes: [asShown(release)] };
+  const commit = commitIn(plan.changes);
+  if (commit !== undefined) return { ...plan, changes: [commitAsShown(commit)] };
   const objects = objectChanges(plan.changes);
   const all: readonly Json[] = objects.flatMap(({ before, after }) => [before, after]);
   const names = new Set(objects.map((change) => change.object.cluster));

@@ -104,6 +104,8 @@ function contentOfChange(change: PlannedChange): Json {
       const { cluster, namespace, name, action, from, fingerprint, chart } = change;
       return [cluster, namespace, name, action, from.uid, fingerprint, chart?.digest ?? null];
     }
+    case "commit":
+      return [change.identity, change.repository, change.branch, change.files.map(({ path, after }) => [path, after])];
     default:
       return JSON.stringify(change);
   }

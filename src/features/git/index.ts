@@ -1,5 +1,16 @@
 // Makes a change by a commit where an app takes the object from a configured repository.
 
+import type { PlanRoute } from "../../core/ports/plan-route.ts";
 import type { Feature } from "../../dispatch/feature.ts";
+import { checkOwnRight } from "./plan/own-right.ts";
 
-export const gitFeature: Feature = { name: "git" };
+export const gitFeature: Feature = {
+  name: "git",
+  ports: ({ deps }) => {
+    // The planner is loaded only where a repository is configured.
+    const planRoute: PlanRoute = async (input) =>
+      deps.systems.repositories().length === 0 ? input : (await import("./plan/route.ts")).routeViaGit(deps, input);
+    return () => ({ planRoute });
+  },
+  checkStart: checkOwnRight,
+};

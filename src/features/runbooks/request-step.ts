@@ -9,6 +9,7 @@ import { newRequestId } from "../../core/ids.ts";
 import { numberAt } from "../../core/json/json.ts";
 import { fullName, labelsOf } from "../../core/kube/kube.ts";
 import type { Question, Requirement } from "../../core/policy/policy.ts";
+import { commitIn } from "../../core/records/git.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import type { Command } from "../../core/records/planned-runbook.ts";
@@ -147,11 +148,14 @@ async function plannedNow(at: StepContext, command: Command): Promise<Planned | 
 
 /** Returns a sentence that says how the plan exceeds the approval, or null. */
 async function beyondApproval(
-  { step, run }: StepContext,
+  { step, run, approved }: StepContext,
   planned: Planned,
   undone?: StepChanges,
 ): Promise<string | null | Refusal> {
   const { changes, risks } = planned.plan;
+  // A run is planned ahead with direct changes, so its approvers saw no file.
+  if (commitIn(changes) !== undefined && approved.requirement !== null)
+    return "It is a commit, which was not approved.";
   const objects = objectChanges(changes);
   const reach =
     undone === undefined || objects.length === 0

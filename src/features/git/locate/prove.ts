@@ -104,7 +104,7 @@ export const appInGit: (renders: Renders) => Promise<AppInCluster | null> = memo
     search.parent === null ? null : definedBy(await before(search.parent), search.app),
 );
 
-function definedBy(parent: Rendered, app: AppInCluster): AppInCluster | null {
+export function definedBy(parent: Rendered, app: AppInCluster): AppInCluster | null {
   if (isRefusal(parent)) return null;
   const inGit = (live: KubeObject) => parent.find((object) => isNamed(object, identityOf(live)));
   const object = inGit(app.object);

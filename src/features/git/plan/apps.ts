@@ -1,0 +1,144 @@
+// Reads the app that deploys a workload, the app above it, and all other apps that follow the same branch.
+
+import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
+import { appKinds, gitRepositories, maxApps } from "../../../core/kube/gitops-app.ts";
+import type { Kind, KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
+import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { appTitle, isArgo } from "../../../kubernetes/gitops/app.ts";
+import { claimsOf } from "../../../kubernetes/gitops/claimed-owners.ts";
+import { fluxNameOf, formatFluxName, sourceGroup, sourceOf } from "../../../kubernetes/gitops/flux-source.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { provenOwner, readIfPossible } from "../../../kubernetes/live/owners.ts";
+import type { AppInCluster } from "../locate/wanted.ts";
+import { type Branch, followedBy, isOnBranch } from "./follows.ts";
+
+export interface App extends AppInCluster {
+  readonly ref: ObjectRef;
+}
+
+/** null: no app that the person may read lists the object. */
+export async function readOwner(cluster: Cluster, { object, ref }: Live): Promise<App | null | Refusal> {
+  for (const claim of claimsOf(object, ref)) {
+    const owner = await provenOwner(cluster, claim, ref);
+    if (isRefusal(owner) && owner.code !== "cluster-forbids") return owner;
+    if (owner !== null && !isRefusal(owner) && owner.ref.uid !== ref.uid) return readApp(cluster, owner);
+  }
+  return null;
+}
+
+export async function readApp(cluster: Cluster, { object, ref }: Live): Promise<App | Refusal> {
+  const [facts, related] = await Promise.all([factsOf(cluster), readRelated(cluster, object)]);
+  return isRefusal(facts) ? facts : { object, ref, related, cluster: facts, title: appTitle(object) };
+}
+
+async function factsOf(cluster: Cluster): Promise<App["cluster"] | Refusal> {
+  const [kinds, { reachable, version, says }] = await Promise.all([cluster.kinds(), cluster.health()]);
+  if (isRefusal(kinds)) return kinds;
+  if (!reachable) return refuse("cluster-unreachable", says, "Try again in a moment.");
+  const served = kinds.flatMap(({ group, version: of, kind }) => {
+    const api = group === "" ? of : `${group}/${of}`;
+    return [api, `${api}/${kind}`];
+  });
+  return { name: cluster.info.name, version, apiVersions: [...new Set(served)].sort() };
+}
+
+/** What can't be read is left out. The renderer then refuses the app, and names what it lacks. */
+async function readRelated(cluster: Cluster, app: JsonObject): Promise<readonly KubeObject[]> {
+  const source = isArgo(app) ? null : sourceOf(app);
+  const found = await Promise.all([
+    source === null ? null : readIfPossible(cluster, { ...source, group: sourceGroup }),
+    ...configMapsOf(cluster, app),
+  ]);
+  return objectsOf(found);
+}
+
+const objectsOf = (found: readonly (Live | null)[]): readonly KubeObject[] =>
+  found.filter((one) => one !== null).map(({ object }) => object);
+
+function configMapsOf(cluster: Cluster, app: JsonObject): readonly Promise<Live | null>[] {
+  const namespace = textAt(app, "metadata", "namespace");
+  return [...listAt(app, "spec", "valuesFrom"), ...listAt(app, "spec", "postBuild", "substituteFrom")]
+    .filter((one) => textAt(one, "kind") === "ConfigMap")
+    .map((one) => readIfPossible(cluster, { group: "", kind: "ConfigMap", namespace, name: textAt(one, "name") }));
+}
+
+/** With the bot's rights, since a commit also reaches the apps that the person can't see. */
+export async function readFollowers(clusters: Clusters, branch: Branch): Promise<readonly App[] | Refusal> {
+  const asBot = clusters.as({ kind: "bot" });
+  const found = await Promise.all(
+    clusters.all().map(({ name }) => {
+      const [bot, person] = [asBot.get(name), clusters.get(name)];
+      return bot === null || person === null ? [] : followersIn({ bot, person }, branch);
+    }),
+  );
+  const refusal = found.find(isRefusal);
+  if (refusal === undefined) return found.flatMap((one) => (isRefusal(one) ? [] : one));
+  const message = `The bot can't tell which other apps read ${branch.repository.settings.name}: ${refusal.message}`;
+  const rights = "The bot's admin must apply the output of `countersign rbac` again.";
+  return { ...refusal, message, ...(refusal.code === "cluster-forbids" && { hint: rights }) };
+}
+
+async function followersIn(
+  { bot, person }: Readonly<Record<"bot" | "person", Cluster>>,
+  branch: Branch,
+): Promise<readonly App[] | Refusal> {
+  const kinds = await bot.kinds();
+  if (isRefusal(kinds)) return kinds;
+  const list = (of: { group: string; resource: string }) =>
+    listAll(
+      bot,
+      kinds.find(({ group, resource }) => group === of.group && resource === of.resource),
+    );
+  const lists = await Promise.all([gitRepositories, ...Object.values(appKinds)].map(list));
+  const refusal = lists.find(isRefusal);
+  if (refusal !== undefined) return refusal;
+  const [sources = [], ...apps] = lists.map((one) => (isRefusal(one) ? [] : one));
+  const byName = new Map(sources.map(({ object }) => [formatFluxName(fluxNameOf(object)), object]));
+  const following = apps.flat().flatMap((app) => {
+    const named = isArgo(app.object) ? null : sourceOf(app.object);
+    const source = named === null ? undefined : byName.get(formatFluxName(named));
+    const one = { ...app, related: source === undefined ? [] : [source] };
+    return followedBy(one, [branch.repository]).some(({ revision }) => isOnBranch(branch, revision)) ? [one] : [];
+  });
+  const cluster = following.length === 0 ? null : await factsOf(bot);
+  if (cluster === null || isRefusal(cluster)) return cluster ?? [];
+  const groups = Map.groupBy(following, ({ ref }) => `${ref.kind.resource} ${ref.namespace}`);
+  const all: App[] = [];
+  for (const group of groups.values()) {
+    const ref = group[0]?.ref;
+    const access = { verb: "get", group: ref?.kind.group ?? "", resource: ref?.kind.resource ?? "" };
+    const isReadable = (await person.mayRead({ ...access, namespace: ref?.namespace ?? null })) === true;
+    for (const one of group) {
+      const maps = objectsOf(await Promise.all(configMapsOf(person, one.object)));
+      all.push({
+        ...one,
+        related: [...one.related, ...maps],
+        cluster,
+        title: isReadable ? appTitle(one.object) : null,
+      });
+    }
+  }
+  return all;
+}
+
+const pageSize = 500;
+
+async function listAll(cluster: Cluster, kind: Kind | undefined): Promise<readonly Live[] | Refusal> {
+  const all: Live[] = [];
+  let from: string | undefined;
+  while (kind !== undefined) {
+    const page = await cluster.list({ kind, namespace: null, limit: pageSize, ...(from && { from }) });
+    if (isRefusal(page)) return page;
+    for (const object of page.items) {
+      const said = (key: string) => textAt(object, "metadata", key);
+      const ref = { cluster: cluster.info.name, kind, namespace: said("namespace"), name: said("name") };
+      all.push({ object: { ...object, kind: kind.kind }, ref: { ...ref, uid: said("uid") } });
+    }
+    from = page.next;
+    if (from === undefined) break;
+    if (all.length >= maxApps)
+      return refuse("over-limit", `${cluster.info.name} has over ${maxApps} ${kind.resource}.`, "Change it in Git.");
+  }
+  return all;
+}

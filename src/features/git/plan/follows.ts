@@ -1,0 +1,80 @@
+// Reads which repositories and revisions an app of Argo CD or Flux takes its files from.
+
+import { at, type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
+import type { BranchHead, GitRepository } from "../../../core/ports/git.ts";
+import type { RenderedApp } from "../../../core/ports/rendering.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { appTitle, isArgo, safeLine } from "../../../kubernetes/gitops/app.ts";
+import { sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
+
+export interface Followed {
+  readonly repository: GitRepository;
+  readonly revision: string;
+  /** Among the app's sources. */
+  readonly index: number;
+}
+
+/** The app's sources in configured repositories. One with values comes first, as it is narrower than a chart. */
+export function followedBy(app: RenderedApp, repositories: readonly GitRepository[]): readonly Followed[] {
+  return sourcesIn(app)
+    .map((source, index) => ({ ...source, index }))
+    .toSorted((a, b) => Number(b.hasValues) - Number(a.hasValues))
+    .flatMap(({ url, revision, index }) => {
+      const repository = repositories.find((one) => one.matches(url));
+      return repository === undefined ? [] : [{ repository, revision, index }];
+    });
+}
+
+function sourcesIn({ object, related }: RenderedApp): readonly { url: string; revision: string; hasValues: boolean }[] {
+  if (isArgo(object))
+    return sourcesOf(object.spec).map((one) => ({
+      url: textAt(one, "repoURL"),
+      revision: textAt(one, "targetRevision"),
+      hasValues: textAt(one, "ref") !== "",
+    }));
+  return related
+    .filter(({ kind }) => kind === "GitRepository")
+    .map((one) => ({ url: textAt(one, "spec", "url"), revision: fluxRevision(one), hasValues: false }));
+}
+
+/** In the order of precedence of Flux's source-controller. */
+function fluxRevision(source: JsonObject): string {
+  const ref = mapAt(source, "spec", "ref");
+  const key = ["commit", "name", "semver", "tag", "branch"].find((one) => at(ref, one) !== undefined);
+  if (key === undefined) return "master";
+  return key === "semver" || key === "tag" ? `refs/tags/${textAt(ref, key)}` : textAt(ref, key);
+}
+
+export const branchNamed = (revision: string): string =>
+  revision === "HEAD" ? "" : revision.replace(/^refs\/heads\//, "");
+
+export interface Branch extends BranchHead {
+  readonly repository: GitRepository;
+  readonly isDefault: boolean;
+}
+
+export const isOnBranch = ({ branch, isDefault }: Branch, revision: string): boolean =>
+  branchNamed(revision) === branch || (isDefault && branchNamed(revision) === "");
+
+/** The branch that would get the commit. */
+export async function branchOf({ repository, revision }: Followed, app: JsonObject): Promise<Branch | Refusal> {
+  const { name, branches } = repository.settings;
+  const main = await repository.head("");
+  if (isRefusal(main)) return main;
+  const isDefault = ["", main?.branch].includes(branchNamed(revision));
+  const head = isDefault ? main : await repository.head(branchNamed(revision));
+  if (isRefusal(head)) return head;
+  if (head === null)
+    return refuse(
+      "unsupported-strategy",
+      `${appTitle(app)} follows ${safeLine(revision)} of ${name}, which is no branch, so a commit would not reach it.`,
+      "Change the revision that the app follows.",
+    );
+  if (branches.length > 0 && !branches.includes(head.branch))
+    return refuse(
+      "unsupported-strategy",
+      `${appTitle(app)} follows the branch ${safeLine(head.branch)} of ${name}, to which the bot may not commit.`,
+      "The bot's admin can add it to the repository's `branches`.",
+    );
+  return { ...head, repository, isDefault };
+}

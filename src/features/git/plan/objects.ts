@@ -1,0 +1,91 @@
+// Turns what a commit changes in the rendered objects into changes of the live objects, with the server's dry runs.
+
+import { mergePatch } from "../../../changes/drafts/change.ts";
+import { canonicalJson } from "../../../core/json/digest.ts";
+import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { type Call, fieldManager, type KubeObject, type ObjectRef, pathOf } from "../../../core/kube/kube.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { PreviewedChange } from "../../../core/records/object-change.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { mergePatchOf } from "../../../kubernetes/merge-patch.ts";
+import { normalizeObject } from "../../../kubernetes/normalise.ts";
+import { namesOf } from "./wanted-fields.ts";
+
+export interface RenderedChange {
+  /** null: the app did not render it before. */
+  readonly before: KubeObject | null;
+  readonly after: KubeObject;
+}
+
+export const isSecret = ({ apiVersion, kind }: KubeObject): boolean => apiVersion === "v1" && kind === "Secret";
+
+export async function refOf(cluster: Cluster, object: KubeObject): Promise<ObjectRef | Refusal> {
+  const kind = await cluster.kindOfManifest(textAt(object, "apiVersion"), textAt(object, "kind"));
+  if (isRefusal(kind)) return kind;
+  const namespace = kind.namespaced ? textAt(object, "metadata", "namespace") || "default" : null;
+  return { cluster: cluster.info.name, kind, namespace, name: textAt(object, "metadata", "name"), uid: "" };
+}
+
+/** The person must be able to read the object, because the card shows it. Of a Secret it shows only the keys. */
+export async function liveChange(cluster: Cluster, rendered: RenderedChange): Promise<PreviewedChange | Refusal> {
+  const ref = await refOf(cluster, rendered.after);
+  if (isRefusal(ref)) return ref;
+  if (isSecret(rendered.after)) return changeOf(ref, withoutValues(rendered));
+  const live = await cluster.read(ref);
+  if (isRefusal(live)) return live;
+  if (live === null) return changeOf(ref, { before: null, after: rendered.after });
+  const before = normalizeObject(live);
+  const expected = mapAt(merged(before, rendered.before ?? undefined, rendered.after));
+  const change = changeOf({ ...ref, uid: textAt(live, "metadata", "uid") }, { before, after: expected });
+  const tried = await cluster.preview({ ...change.call, body: mergePatchOf(before, expected) });
+  // The verb's role may patch only its own target, or only its scale. The app has the rights for the rest.
+  if (isRefusal(tried)) return tried.code === "cluster-forbids" ? change : tried;
+  return tried === null ? change : { ...change, after: normalizeObject(tried) };
+}
+
+/** The app makes the call, so it has no body. */
+function changeOf(object: ObjectRef, { before, after }: RenderedChange): PreviewedChange {
+  const call: Call = {
+    method: "PATCH",
+    path: pathOf(object),
+    query: { fieldManager },
+    contentType: mergePatch,
+    body: null,
+    guard: before === null ? "create" : "body-metadata",
+  };
+  return { kind: "object", object, operation: before === null ? "create" : "update", call, before, after };
+}
+
+function withoutValues({ before, after }: RenderedChange): RenderedChange {
+  const valuesOf = (secret: Json) => ({ ...mapAt(secret, "data"), ...mapAt(secret, "stringData") });
+  const outline = (secret: KubeObject, isChanged: (key: string) => boolean): KubeObject => ({
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: textAt(secret, "metadata", "name"), labels: mapAt(secret, "metadata", "labels") },
+    type: textAt(secret, "type") || "Opaque",
+    keys: Object.fromEntries(Object.keys(valuesOf(secret)).map((key) => [key, isChanged(key) ? "changed" : "set"])),
+  });
+  const isChanged = (key: string) => at(valuesOf(before), key) !== at(valuesOf(after), key);
+  return { before: before && outline(before, () => false), after: outline(after, isChanged) };
+}
+
+/** Makes in the live value the changes from `old` to `next`, and keeps what the server and others have added. */
+export function merged(live: Json | undefined, old: Json | undefined, next: Json | undefined): Json | undefined {
+  if (old !== undefined && next !== undefined && canonicalJson(old) === canonicalJson(next)) return live;
+  if (old === undefined && next === undefined) return live;
+  if (isJsonObject(live) && isJsonObject(next))
+    return Object.fromEntries(
+      [...new Set([...Object.keys(live), ...Object.keys(next)])].flatMap((key) => {
+        const value = merged(at(live, key), at(old, key), at(next, key));
+        return value === undefined ? [] : [[key, value]];
+      }),
+    );
+  if (!Array.isArray(live) || !Array.isArray(next)) return next;
+  const [ofLive, ofNext] = [namesOf(listAt(live)), namesOf(listAt(next))];
+  if (ofLive === null || ofNext === null) return next;
+  const named = (list: Json | undefined, name: string) => listAt(list).find((one) => textAt(one, "name") === name);
+  return [...new Set([...ofLive, ...ofNext])].flatMap((name) => {
+    const item = merged(named(live, name), named(old, name), named(next, name));
+    return item === undefined ? [] : [item];
+  });
+}

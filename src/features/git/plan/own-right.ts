@@ -1,0 +1,30 @@
+// Keeps the bot's token from lending a right: a commit that nobody approved needs the person's own right in the cluster.
+
+import { commitIn, committedObjects } from "../../../core/records/git.ts";
+import { activeBreakGlassUse, type Request } from "../../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { requesterOf } from "../../../dispatch/decide/requester.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+
+export async function checkOwnRight(deps: Deps, request: Request): Promise<Refusal | null> {
+  const commit = commitIn(request.plan.changes);
+  if (commit === undefined || (request.requirement !== null && activeBreakGlassUse(request) === null)) return null;
+  const person = await requesterOf(deps, request);
+  if (isRefusal(person)) return person;
+  const clusters = deps.clusters.as({ kind: "person", person, role: null });
+  for (const { object, call } of committedObjects(commit)) {
+    const cluster = clusters.get(object.cluster);
+    const lacking = cluster === null ? noCluster(object.cluster) : await cluster.mayWrite(call);
+    if (lacking === null) continue;
+    if (lacking.code !== "cluster-forbids") return lacking;
+    return refuse(
+      "cluster-forbids",
+      `A commit without an approval needs your own right to change ${object.kind.kind} ${object.name} in the cluster, and you don't have it.`,
+      "Ask somebody who has it, or have the policy ask for an approval.",
+    );
+  }
+  return null;
+}
+
+const noCluster = (name: string): Refusal =>
+  refuse("no-such-cluster", `Cluster “${name}” is no longer configured.`, "Clusters: `/ops status`");

@@ -1,0 +1,47 @@
+// Lists the other commands that a commit amounts to, so that Git is no way around their rules.
+
+import { placesOfChange } from "../../../changes/object-places.ts";
+import { exactName } from "../../../core/kube/kube.ts";
+import type { Clusters } from "../../../core/ports/clusters.ts";
+import type { CommitChange } from "../../../core/records/git.ts";
+import type { SameAs } from "../../../core/records/helm.ts";
+import type { PreviewedChange } from "../../../core/records/object-change.ts";
+import { fieldDifferences } from "../../../kubernetes/diff.ts";
+import { deployedBy } from "../../../kubernetes/gitops/deployed.ts";
+import type { App } from "./apps.ts";
+
+interface Reach {
+  /** The apps that the bot syncs. A sync runs hooks, and undoes manual changes in all of an app's objects. */
+  readonly synced: readonly App[];
+  /** The configuration names the place. Only then can the commit change more than follows from the typed command. */
+  readonly isAtPlace: boolean;
+}
+
+export function sameAsOf(
+  { objects, waiting }: Pick<CommitChange, "objects" | "waiting">,
+  { synced, isAtPlace }: Reach,
+  clusters: Clusters,
+): readonly SameAs[] {
+  const placesOf = (change: Parameters<typeof placesOfChange>[0]) =>
+    placesOfChange(change, clusters.get(change.object.cluster)?.info.environment ?? "");
+  const applied = [...objects.filter((one) => isAtPlace && !isOnlyRelease(one)), ...waiting.objects].map((one) => {
+    const { cluster, namespace } = one.object;
+    return { verb: "apply", args: { cluster, ...(namespace !== null && { namespace }) }, places: placesOf(one) };
+  });
+  const syncs = synced.flatMap(({ ref, object }) => {
+    const deploys = deployedBy(object);
+    const places = placesOf({ object: ref, operation: "update", before: object, after: object, deploys });
+    return [
+      { verb: "sync", args: { target: exactName(ref) }, places },
+      { verb: "apply", args: { cluster: ref.cluster }, places },
+    ];
+  });
+  return [...applied, ...syncs];
+}
+
+/** Images and replicas are decided as `set image` and `scale` anyway. A version label or a checksum follows from them. */
+const ofRelease =
+  /^spec\.replicas$|[cC]ontainers\[[^\]]+\]\.image$|metadata\.labels\["app\.kubernetes\.io\/version"\]$|metadata\.labels\.version$|\.annotations\["checksum\//;
+
+const isOnlyRelease = ({ before, after }: PreviewedChange): boolean =>
+  fieldDifferences(before, after).every(({ path }) => ofRelease.test(path));

@@ -1,0 +1,50 @@
+// Checks out the commits that an app's sources name, for as long as its renders take.
+
+import type { GitRepository } from "../../../core/ports/git.ts";
+import type { RenderedApp, RenderJob, Tree } from "../../../core/ports/rendering.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { type Branch, branchNamed, type Followed, followedBy, isOnBranch } from "./follows.ts";
+
+export interface Checkout {
+  readonly branch: Branch;
+  readonly app: RenderedApp;
+  readonly repositories: readonly GitRepository[];
+}
+
+/** The first tree is the branch at `branch.commit`. A source at a tag gets none, so the renderer refuses its app. */
+export async function withTrees<T>(
+  { branch, app, repositories }: Checkout,
+  use: (trees: RenderJob["trees"]) => Promise<T | Refusal>,
+): Promise<T | Refusal> {
+  const { repository } = branch;
+  const further = followedBy(app, repositories).filter(
+    (one) =>
+      one.repository.settings.name !== repository.settings.name ||
+      one.repository.system !== repository.system ||
+      !isOnBranch(branch, one.revision),
+  );
+  return repository.withTree(branch.commit, (directory) => {
+    const first = treeOf(repository, directory, (revision) => isOnBranch(branch, revision));
+    return withFurther(further, (trees) => use([first, ...trees]));
+  });
+}
+
+async function withFurther<T>(
+  [next, ...rest]: readonly Followed[],
+  use: (trees: readonly Tree[]) => Promise<T | Refusal>,
+): Promise<T | Refusal> {
+  if (next === undefined) return use([]);
+  const { repository, revision } = next;
+  const head = /^[0-9a-f]{40}$/.test(revision) ? { commit: revision } : await repository.head(branchNamed(revision));
+  if (isRefusal(head)) return head;
+  if (head === null) return withFurther(rest, use);
+  return repository.withTree(head.commit, (directory) =>
+    withFurther(rest, (trees) => use([treeOf(repository, directory, (one) => one === revision), ...trees])),
+  );
+}
+
+const treeOf = (repository: GitRepository, directory: string, isMeant: (revision: string) => boolean): Tree => ({
+  directory,
+  matches: (url, revision) => repository.matches(url) && isMeant(revision),
+  allowedRemotes: repository.settings.allowedRemotes,
+});

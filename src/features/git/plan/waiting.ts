@@ -1,0 +1,88 @@
+// Finds what the bot's sync of an app would deploy besides the bot's own commit.
+
+import { canonicalJson } from "../../../core/json/digest.ts";
+import { textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { Renderer, RenderJob } from "../../../core/ports/rendering.ts";
+import type { WaitingCommit } from "../../../core/records/git.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { redact } from "../../../core/secrets/secrets.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
+import { fieldDifferences } from "../../../kubernetes/diff.ts";
+import { appTitle } from "../../../kubernetes/gitops/app.ts";
+import { syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
+import type { App } from "./apps.ts";
+import { type Branch, followedBy, isOnBranch } from "./follows.ts";
+import type { RenderedChange } from "./objects.ts";
+
+export interface Waiting {
+  readonly commits: readonly WaitingCommit[];
+  readonly changes: readonly RenderedChange[];
+}
+
+interface Asking {
+  readonly renderer: Renderer;
+  readonly trees: RenderJob["trees"];
+  readonly branch: Branch;
+}
+
+const maxCommits = 20;
+const nothing: Waiting = { commits: [], changes: [] };
+
+export async function waitingFor(app: App, { renderer, trees, branch }: Asking): Promise<Waiting | Refusal> {
+  const { repository } = branch;
+  const source = followedBy(app, [repository]).find(({ revision }) => isOnBranch(branch, revision));
+  const synced = syncedRevisions(app.object).at(-1)?.split(",")[source?.index ?? -1];
+  if (synced === undefined || !/^[0-9a-f]{40}(?:[0-9a-f]{24})?$/.test(synced)) return unknownRevision(app);
+  if (synced === branch.commit) return nothing;
+  const [first, ...rest] = trees;
+  const render = (directory: string) =>
+    renderer.render({ app, cluster: app.cluster, trees: [{ ...first, directory }, ...rest] });
+  const [old, now] = await Promise.all([repository.withTree(synced, render), render(first.directory)]);
+  if (isRefusal(old)) return { ...old, message: `What ${app.ref.name} has synced can't be rendered: ${old.message}` };
+  if (isRefusal(now)) return now;
+  const suspects = changesBetween(old, now);
+  if (suspects.length === 0) return nothing;
+  // A chart may draw a new password in each render. That is no waiting change.
+  const again = await render(first.directory);
+  if (isRefusal(again)) return again;
+  const unstable = new Map(changesBetween(again, now).map((one) => [keyOf(one.after), pathsOf(one)]));
+  const changes = suspects.filter((one) =>
+    pathsOf(one).some((path) => !unstable.get(keyOf(one.after))?.includes(path)),
+  );
+  if (changes.length === 0) return nothing;
+  const listed = await repository.commitsBetween(synced, branch.commit);
+  if (isRefusal(listed)) return listed;
+  const commits = listed.commits.slice(0, maxCommits).map(({ id, message, author }) => ({
+    id,
+    says: oneLine(redact(`${message.split("\n")[0]} (${author})`), 120),
+  }));
+  return { commits, changes };
+}
+
+const keyOf = (object: KubeObject): string =>
+  [
+    textAt(object, "apiVersion").replace(/\/?[^/]*$/, ""),
+    textAt(object, "kind"),
+    textAt(object, "metadata", "namespace"),
+    textAt(object, "metadata", "name"),
+  ].join();
+
+const pathsOf = ({ before, after }: RenderedChange): readonly string[] =>
+  fieldDifferences(before, after).map(({ path }) => path);
+
+/** Without the removed objects: the bot's sync prunes nothing. */
+function changesBetween(old: readonly KubeObject[], now: readonly KubeObject[]): readonly RenderedChange[] {
+  const known = new Map(old.map((one) => [keyOf(one), one]));
+  return now
+    .map((after) => ({ before: known.get(keyOf(after)) ?? null, after }))
+    .filter(({ before, after }) => canonicalJson(before) !== canonicalJson(after));
+}
+
+function unknownRevision({ object, ref }: App): Refusal {
+  return refuse(
+    "no-history",
+    `${appTitle(object)} has no full sync of this branch in its history, so the bot can't tell what its sync would deploy.`,
+    `Sync it first: \`/ops sync ${ref.cluster}:${ref.namespace}/application/${ref.name}\``,
+  );
+}

@@ -1,0 +1,125 @@
+// Tests how a change of a workload that Argo CD deploys is planned as a commit, and what the policy hears of it.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { applicationOf, imageOf, manifestOf, manifestPath } from "../../demo/git/seed.ts";
+import { appRights } from "../../demo/gitops/seed.ts";
+import {
+  approve,
+  idOf,
+  messageText,
+  oneApproval,
+  requestChange,
+  requestIn,
+  sendCommand,
+  waitForCardText,
+} from "../support/chat.ts";
+import { startGitTestEnv } from "../support/git.ts";
+import { grantPrinted, linkedPeople, linkOf, viewBinding, withMapping } from "../support/linked.ts";
+import { noRateLimit } from "../support/runbooks.ts";
+import { ana, ben } from "../support/test-env.ts";
+
+const rules = `  rules:
+    - { name: no-latest, when: { repositories: ACME/deploy, args: { images: "*:latest" } }, deny: No latest in Git. }
+    - { name: no-sync, when: { verbs: sync, names: banners }, deny: Banners is not synced. }
+    - { name: sealed, when: { verbs: apply, names: sealed }, deny: It is sealed. }
+    - { name: free, when: { verbs: scale, names: referrals }, replaces: two-people, allow: true }
+`;
+const setImage = (name: string, tag: string) => `set image ${name} app=${imageOf(name, tag)}`;
+const configMap = (name: string, value: string) =>
+  `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name}, namespace: marketing }\ndata: { value: "${value}" }\n`;
+const password = "c0rrect-horse-battery";
+const secret = `apiVersion: v1\nkind: Secret\nmetadata: { name: db, namespace: marketing }\nstringData: { password: ${password} }\n`;
+
+test("plans of commits", async (t) => {
+  const testEnv = await startGitTestEnv(t, {
+    delivery: "commit",
+    files: Object.fromEntries(["flyers", "banners"].map((name) => [manifestPath(name), manifestOf(name, "v1")])),
+    apps: [applicationOf("flyers", "manual"), applicationOf("banners", "manual")],
+    config: (text) =>
+      `${withMapping(oneApproval(text)).replace("  rules:\n", rules)}limits: { commandsPerMinute: 1000 }\n`,
+  });
+  const { repository, cluster, slack } = testEnv;
+  await grantPrinted(cluster, testEnv.configFile, []);
+  for (const object of [viewBinding("oidc:readers", "marketing"), ...appRights("oidc:readers", ["get", "list"])])
+    cluster.objects.put(object);
+  const links = new Map([ana, ben].map((one) => [one, linkOf(`${one}@acme.example`, ["readers"])]));
+  await testEnv.startBot({ pace: noRateLimit, knownOf: linkedPeople(links) });
+  const ask = (text: string) => sendCommand(testEnv, ana, text);
+  const head = () => repository.get("main").id;
+  const stateOf = (id: string, says: RegExp) =>
+    slack.waitUntil(() => slack.messages("#approvals").find(({ text }) => text.includes(id) && says.test(text)), id);
+
+  await t.test("the card shows the line and the rendered change, and an unrelated commit voids no vote", async () => {
+    const card = await requestChange(testEnv, ana, setImage("coupons", "v1.5.0"));
+    const text = messageText(card);
+    assert.match(
+      text,
+      /Commit to main of acme\/deploy.*apps\/coupons\/deployment\.yaml.*- +image: \S+v1\.4\.0.*\+ +image/s,
+    );
+    assert.doesNotMatch(text, /will revert/);
+    testEnv.release("referrals", "v3.1.0");
+    await approve(testEnv, ben, card);
+    await waitForCardText(testEnv, card, /is done and verified/);
+    assert.equal(repository.read("main", manifestPath("coupons")), manifestOf("coupons", "v1.5.0"));
+  });
+
+  await t.test("Guarantee (git): A commit that changes what the app renders voids the approval", async () => {
+    const card = await requestChange(testEnv, ana, setImage("coupons", "v1.6.0"));
+    const pushed = repository.push("main", { "apps/coupons/more.yaml": configMap("more", "1") });
+    await approve(testEnv, ben, card);
+    const again = await testEnv.card(({ ts, text }) => ts !== card.ts && text.includes(idOf(card)));
+    assert.match(again.text, /waits to be approved/);
+    assert.equal(head(), pushed.id);
+    await ask(`cancel ${idOf(card)}`);
+  });
+
+  await t.test("a rollback commits the earlier values, and leaves another service's commit alone", async () => {
+    await testEnv.settled();
+    const card = await requestChange(testEnv, ana, "rollback coupons");
+    await approve(testEnv, ben, card);
+    await waitForCardText(testEnv, card, /is done and verified/);
+    assert.equal(repository.read("main", manifestPath("coupons")), manifestOf("coupons", "v1.4.0"));
+    assert.equal(repository.read("main", manifestPath("referrals")), manifestOf("referrals", "v3.1.0"));
+  });
+
+  await t.test("Guarantee (git): A rule can name the repository, and rules about sync hold for the bot's", async () => {
+    assert.match(await ask(setImage("coupons", "latest")), /No latest in Git/);
+    assert.match(await ask(setImage("banners", "v2")), /Banners is not synced/);
+  });
+
+  await t.test("Guarantee (git): Commits that wait for the bot's sync are shown and decided", async () => {
+    const files = { "apps/flyers/db.yaml": secret, "apps/flyers/url.yaml": configMap("url", `db://me:${password}@db`) };
+    repository.push("main", files, { message: "Add the database" });
+    const card = await requestChange(testEnv, ana, setImage("flyers", "v2"));
+    const shown = `${messageText(card)} ${await ask(`${setImage("flyers", "v3")} --dry-run`)}`;
+    assert.match(shown, /also deploys 1 waiting commit.*Add the database/s);
+    const everything = JSON.stringify([shown, slack.files(), await testEnv.records()]);
+    assert.match(everything, /configmap\/url/i);
+    assert.ok(!everything.includes(password));
+    await ask(`cancel ${idOf(card)}`);
+    repository.push("main", { "apps/flyers/sealed.yaml": configMap("sealed", "1") });
+    assert.match(await ask(setImage("flyers", "v2")), /It is sealed/);
+  });
+
+  await t.test("Guarantee (git): A commit without an approval needs the person's own right", async () => {
+    const before = head();
+    const refused = await stateOf(requestIn(await ask("scale referrals 3")), /failed|did not run|not started/);
+    assert.match(messageText(refused), /needs your own right to change Deployment referrals/);
+    assert.equal(head(), before);
+    const binding = viewBinding("oidc:readers", "marketing");
+    const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "cluster-admin" };
+    cluster.objects.put({ ...binding, metadata: { name: "own", namespace: "marketing" }, roleRef });
+    await stateOf(requestIn(await ask("scale referrals 4")), /is done and verified/);
+    assert.match(repository.read("main", manifestPath("referrals")) ?? "", /replicas: 4 # one for each zone/);
+  });
+
+  await t.test("a change that can't be a commit says why, and a suspended app is changed directly", async () => {
+    assert.match(await ask(`${setImage("coupons", "v2")} --undo-if-worse`), /It is a commit/);
+    repository.push("main", { "apps/coupons/broken.yaml": "kind: [" });
+    assert.match(await ask(setImage("coupons", "v2")), /broken\.yaml.*suspend \S*coupons for 1h/s);
+    const card = await requestChange(testEnv, ana, "suspend coupons for 1h");
+    await approve(testEnv, ben, card);
+    await waitForCardText(testEnv, card, /is done and verified/);
+    assert.doesNotMatch(await ask(`${setImage("coupons", "v2")} --dry-run`), /Commit to main/);
+  });
+});
