@@ -1,10 +1,10 @@
 // Describes a commit for cards, the policy and the digest.
 
 import type { Json } from "../core/json/json.ts";
-import { type CommitChange, committedObjects } from "../core/records/git.ts";
+import { type CommitChange, committedObjects, type FileChange } from "../core/records/git.ts";
 import { counted } from "../core/text/plural.ts";
 import { visible } from "../core/text/visible.ts";
-import type { ChangeView, DigestContext } from "./change-view.ts";
+import type { ChangeCardContent, ChangeView, DigestContext } from "./change-view.ts";
 import { objectView } from "./object.ts";
 import { identityOf } from "./object-content.ts";
 import { objectLines, onlyShown } from "./release.ts";
@@ -12,7 +12,7 @@ import { objectLines, onlyShown } from "./release.ts";
 export function commitView(change: CommitChange): ChangeView {
   const { system, identity, repository, branch, delivery, files, apps, objects, waiting } = change;
   const name = `Git repository ${repository}`;
-  const how = delivery === "commit" ? `Commit to ${branch}` : `Pull request into ${branch}`;
+  const title = titleOf(change);
   const all = committedObjects(change);
   const meaning = {
     kind: "commit",
@@ -23,17 +23,9 @@ export function commitView(change: CommitChange): ChangeView {
     delivery,
     files: files.map(({ path, before, after }) => ({ path, before, after })),
   };
-  const fileLines = files.flatMap(({ path, diff }) => [path, ...diff.map((line) => `  ${line}`)]).map(visible);
-  const waitingLines = () =>
-    waiting.objects.length === 0
-      ? []
-      : [
-          `The sync also deploys ${counted(waiting.commits.length, "waiting commit")}:`,
-          ...waiting.commits.map(({ id, says }) => visible(`  ${id.slice(0, 7)} ${says}`)),
-          ...waiting.objects.flatMap(objectLines),
-        ];
-  const lines = () => [...fileLines, ...objects.flatMap(objectLines), ...waitingLines()];
-  const diff = () => [...fileLines, ...all.map((one) => objectView(one).diff())].join("\n");
+  const lines = () => [...files.flatMap(fileLines), ...objects.flatMap(objectLines), ...waitingLines(change)];
+  const diff = () =>
+    [...files.flatMap(fileLines), ...commitLines(change), ...all.map((one) => objectView(one).diff())].join("\n");
   const content = (under: DigestContext): Json => ({
     ...meaning,
     apps: apps.map((one) => ({ ...one, app: identityOf(one.app, under.identities) })),
@@ -50,15 +42,46 @@ export function commitView(change: CommitChange): ChangeView {
     holdsSecrets: false,
     diff,
     lines,
-    card: () => ({ kind: "lines", title: `${how} of ${repository}`, lines: lines() }),
-    text: () => [`${how} of ${repository}`, diff()].join("\n"),
+    card: () => ({ kind: "lines", title, lines: lines() }),
+    text: () => [title, diff()].join("\n"),
     json: () => ({ ...meaning, objects: all.map((one) => objectView(one).json()) }),
-    call: () => ({ content: meaning, says: `${how} of ${repository}` }),
+    // A change of what the apps render shows in no line.
+    call: () => ({
+      content: [meaning, apps.map(({ fingerprint }) => fingerprint)],
+      says: "the files, or what the apps render from them, changed",
+    }),
     places: (where) => all.flatMap((one) => objectView(one).places(where)),
     content,
     risks: () => [],
   };
 }
+
+/** For a card, which shows the commit's own objects in its shorter way. */
+export const commitSummary = (change: CommitChange): ChangeCardContent => ({
+  kind: "lines",
+  title: titleOf(change),
+  lines: [...change.files.flatMap(fileLines), ...waitingLines(change)],
+});
+
+const titleOf = ({ delivery, branch, repository }: CommitChange): string =>
+  visible(`${delivery === "commit" ? "Commit to" : "Pull request into"} ${branch} of ${repository}`);
+
+/** Without the indentation that all its lines share, so that they fit a phone. */
+function fileLines({ path, diff }: FileChange): readonly string[] {
+  const shared = Math.min(...diff.map((line) => Math.max(0, line.slice(1).search(/[^ ]/))));
+  return [path, ...diff.map((line) => `${line[0]} ${line.slice(1 + shared)}`)].map(visible);
+}
+
+function commitLines({ waiting: { commits, objects } }: CommitChange): readonly string[] {
+  if (objects.length === 0) return [];
+  const heading = `The sync also deploys ${counted(commits.length, "waiting commit")}:`;
+  return [heading, ...commits.map(({ id, says }) => visible(`  ${id.slice(0, 7)} ${says}`))];
+}
+
+const waitingLines = (change: CommitChange): readonly string[] => [
+  ...commitLines(change),
+  ...change.waiting.objects.flatMap(objectLines),
+];
 
 /** The apps make the calls, so a plan keeps only what people may see. */
 export function commitAsShown(change: CommitChange): CommitChange {

@@ -2,6 +2,7 @@
 
 import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
 import type { ChangeCardContent } from "../../changes/change-view.ts";
+import { commitSummary } from "../../changes/commit.ts";
 import { moreInDiff, operationLabelOf, operationLine, valueText } from "../../changes/format.ts";
 import { groupedParts } from "../../changes/render/grouped-changes.ts";
 import { accessParts, highlightParts, linesParts, riskParts } from "../../changes/render/request.ts";
@@ -10,6 +11,7 @@ import { fullName } from "../../core/kube/kube.ts";
 import type { Piece } from "../../core/messages/message.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import { canaryTerms } from "../../core/records/canary.ts";
+import { commitIn } from "../../core/records/git.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { counted } from "../../core/text/plural.ts";
@@ -22,8 +24,10 @@ const linesShown = 8;
 const objectsShown = 5;
 
 export function cardChangeParts(plan: Plan): readonly Piece[] {
-  const objects = objectChanges(plan.changes);
-  const others = plan.changes.filter(({ kind }) => kind !== "object").map((change) => changeView(change).card());
+  const objects = [...objectChanges(plan.changes), ...(commitIn(plan.changes)?.objects ?? [])];
+  const others = plan.changes
+    .filter(({ kind }) => kind !== "object")
+    .map((change) => (change.kind === "commit" ? commitSummary(change) : changeView(change).card()));
   return [
     ...accessParts(plan),
     ...canaryParts(plan),

@@ -5,6 +5,7 @@ import { fullName } from "../../../core/kube/kube.ts";
 import type { DryRunDraft } from "../../../core/ports/plan-route.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import type { Goal } from "../../../core/records/plan.ts";
+import { counted } from "../../../core/text/plural.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { PlannedCommit } from "./commit.ts";
 
@@ -29,10 +30,17 @@ export function commitDraft({ draft }: DryRunDraft, { change, mergeWithinMs }: P
       changes: [change],
       goals: [{ kind: "commit", afterwards: [...draft.goals, ...others.flatMap(goalsOf)] }],
       risks: draft.risks.filter(({ kind, object }) => !ownerRisks.includes(kind) || !isOfTyped(object)),
-      highlights: [...(draft.highlights ?? []), ...lines],
+      highlights: [...(draft.highlights ?? []), ...lines, ...waitingLine(change)],
       verifyWithinMs: draft.verifyWithinMs + syncWithinMs + (change.delivery === "commit" ? 0 : mergeWithinMs),
     },
   };
+}
+
+/** The card shortens a long list of changes, and this must not be lost there. */
+function waitingLine({ waiting: { objects } }: PlannedCommit["change"]): readonly string[] {
+  return objects.length === 0
+    ? []
+    : [`Commits that wait in the branch change ${counted(objects.length, "more object")}.`];
 }
 
 function goalsOf({ object, after }: PreviewedChange): readonly Goal[] {

@@ -26,7 +26,6 @@ interface Asking {
   readonly branch: Branch;
 }
 
-const maxCommits = 20;
 const nothing: Waiting = { commits: [], changes: [] };
 
 export async function waitingFor(app: App, { renderer, trees, branch }: Asking): Promise<Waiting | Refusal> {
@@ -53,7 +52,7 @@ export async function waitingFor(app: App, { renderer, trees, branch }: Asking):
   if (changes.length === 0) return nothing;
   const listed = await repository.commitsBetween(synced, branch.commit);
   if (isRefusal(listed)) return listed;
-  const commits = listed.commits.slice(0, maxCommits).map(({ id, message, author }) => ({
+  const commits = listed.commits.map(({ id, message, author }) => ({
     id,
     says: oneLine(redact(`${message.split("\n")[0]} (${author})`), 120),
   }));
