@@ -1,4 +1,4 @@
-# The bot's image: Node as the lockfile pins it and Helm, on a base without a shell. Build it at the root of the repository:
+# The bot's image: Node as the lockfile pins it, Helm and Kustomize, on a base without a shell. Build it at the root of the repository:
 #   docker build -f deploy/Dockerfile -t countersign:0.1.0 .
 # The bases are arguments, so that a registry of your own and digests can be named.
 ARG HELM_BASE=docker.io/library/golang:1.26-bookworm
@@ -14,6 +14,14 @@ RUN CGO_ENABLED=0 GOTOOLCHAIN=local go build -mod=readonly -trimpath -buildvcs=f
   -ldflags "-s -w -X helm.sh/helm/v4/internal/version.version=$(cat helm-version)" -o helm helm.sh/helm/v4/cmd/helm
 RUN cp "$(go list -m -f '{{.Dir}}' helm.sh/helm/v4)/LICENSE" HELM-LICENSE
 
+FROM ${HELM_BASE} AS kustomize
+WORKDIR /src
+COPY test/cluster/go/kustomize/go.mod test/cluster/go/kustomize/go.sum ./
+RUN go list -m -f '{{.Version}}' sigs.k8s.io/kustomize/kustomize/v5 > kustomize-version
+RUN CGO_ENABLED=0 GOTOOLCHAIN=local go build -mod=readonly -trimpath -buildvcs=false \
+  -ldflags "-s -w -X sigs.k8s.io/kustomize/api/provenance.version=$(cat kustomize-version)" -o kustomize sigs.k8s.io/kustomize/kustomize/v5
+RUN cp "$(go list -m -f '{{.Dir}}' sigs.k8s.io/kustomize/kustomize/v5)/LICENSE" KUSTOMIZE-LICENSE
+
 FROM ${BUILD_BASE} AS build
 WORKDIR /src
 RUN apt-get update && apt-get install -y --no-install-recommends tini && rm -rf /var/lib/apt/lists/*
@@ -27,7 +35,8 @@ RUN npm run build
 # Node is one of the locked packages, for this machine's kind.
 RUN cp -L node_modules/.bin/node node
 COPY --from=helm /src/helm-version helm-version
-RUN ./node deploy/image-sbom.ts "$(cat helm-version)" > sbom.cdx.json
+COPY --from=kustomize /src/kustomize-version kustomize-version
+RUN ./node deploy/image-sbom.ts "$(cat helm-version)" "$(cat kustomize-version)" > sbom.cdx.json
 
 FROM ${RUN_BASE}
 WORKDIR /app
@@ -35,12 +44,14 @@ COPY --from=build /usr/bin/tini-static /usr/bin/tini
 COPY --from=build /src/node /usr/bin/node
 COPY --from=helm /src/helm /usr/bin/helm
 COPY --from=helm /src/HELM-LICENSE HELM-LICENSE
+COPY --from=kustomize /src/kustomize /usr/bin/kustomize
+COPY --from=kustomize /src/KUSTOMIZE-LICENSE KUSTOMIZE-LICENSE
 COPY --from=build /src/sbom.cdx.json sbom.cdx.json
 COPY --from=build /src/dist dist
 COPY package.json LICENSE manifest.json countersign.schema.json countersign.example.yaml ./
 # By number, so that a cluster that demands a user other than root can see that it is one.
 USER 65532:65532
-# The bot looks for helm on the PATH, and gives it a home below /tmp.
+# The bot looks for helm and kustomize on the PATH, and gives them a home below /tmp.
 ENV NODE_ENV=production COUNTERSIGN_CONFIG=/etc/countersign/countersign.yaml PATH=/usr/local/bin:/usr/bin:/bin
 EXPOSE 8080 8081
 ENTRYPOINT ["/usr/bin/tini", "--", "/usr/bin/node", "/app/dist/src/cli.js"]

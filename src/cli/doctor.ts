@@ -43,6 +43,7 @@ import { checkKeys } from "./doctor/keys.ts";
 import { checkProxy } from "./doctor/proxy.ts";
 import { checkPublicServers } from "./doctor/public-servers.ts";
 import { checkQueue } from "./doctor/queue.ts";
+import { checkRendering } from "./doctor/rendering.ts";
 import { checkRights } from "./doctor/rights.ts";
 import { checkScopes } from "./doctor/scopes.ts";
 import { checkStore } from "./doctor/store.ts";
@@ -168,6 +169,7 @@ const checks: readonly (readonly [what: string, check: Check, part?: DoctorPart]
   ["accounts", checkAccounts, "clusters"],
   ["watches", checkWatches, "clusters"],
   ["Helm", checkHelm, "clusters"],
+  ["rendering", checkRendering, "systems"],
   ["clocks", checkClocks, "clusters"],
   ["data directory", checkStore, "directories"],
   ["database", checkDatabase, "store"],

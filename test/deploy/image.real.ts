@@ -7,7 +7,9 @@ import { delimiter, join } from "node:path";
 import { test } from "node:test";
 import type { Sbom } from "../../deploy/sbom.ts";
 import { findHelm, runProgram } from "../../src/integrations/kubernetes/helm/program.ts";
+import { programRunner } from "../../src/integrations/rendering/program.ts";
 import { components, pinned } from "../cluster/components.ts";
+import { kustomizeVersion } from "../support/real-renderer.ts";
 import { makeImage, startedAs } from "./image.ts";
 
 test("the steps of the Dockerfile make a program that runs with nothing else, and a list of what it is made of", async (t) => {
@@ -23,7 +25,13 @@ test("the steps of the Dockerfile make a program that runs with nothing else, an
   assert.match(run("--help"), /^ {2}start +run the bot$/m);
   assert.match(run("risk", "--help"), /countersign risk/);
   assert.ok(!existsSync(join(image, "app/node_modules")), "the program has its libraries in it");
-  for (const file of ["manifest.json", "countersign.schema.json", "HELM-LICENSE", "dist/THIRD-PARTY-LICENSES"])
+  for (const file of [
+    "manifest.json",
+    "countersign.schema.json",
+    "HELM-LICENSE",
+    "KUSTOMIZE-LICENSE",
+    "dist/THIRD-PARTY-LICENSES",
+  ])
     assert.ok(existsSync(join(image, "app", file)), file);
 
   const searchPath = (startedAs().env.PATH ?? "").split(":").map((directory) => join(image, directory));
@@ -36,11 +44,15 @@ test("the steps of the Dockerfile make a program that runs with nothing else, an
     error: null,
   });
 
+  const kustomize = programRunner(searchPath.join(delimiter));
+  assert.equal(await kustomize("kustomize", ["version"], new Map()), `v${kustomizeVersion}\n`);
+
   const sbom = JSON.parse(readFileSync(join(image, "app/sbom.cdx.json"), "utf8")) as Sbom;
   assert.equal(sbom.bomFormat, "CycloneDX");
   const versions = new Map(sbom.components.map(({ name, version }) => [name, version]));
   for (const one of ["@slack/bolt", "@kubernetes/client-node", "kysely"]) assert.ok(versions.has(one), one);
   assert.equal(versions.get("helm"), tested.version);
+  assert.equal(versions.get("kustomize"), `v${kustomizeVersion}`);
   assert.equal(`v${versions.get("node")}\n`, String(execFileSync(join(image, "usr/bin/node"), ["--version"])));
   assert.ok(!versions.has("typescript"));
 });

@@ -5,12 +5,17 @@ import { type OpenRenderer, openRenderer, type RendererParts } from "../../src/i
 import { programsFor } from "../cluster/build.ts";
 import { condaProgram } from "./conda.ts";
 
+/** The one that the image has. */
+export const kustomizeVersion = "5.8.1";
+
 /** For PATH: the folders of both programs. */
 export async function renderingPath(): Promise<string> {
   const helm =
     process.env.TEST_HELM ||
     (await programsFor({ environment: process.env, say: console.error }, ["helm"])).get("helm");
-  return [await condaProgram("kustomize", "5.8.1"), helm ?? ""].map((program) => dirname(program)).join(delimiter);
+  return [await condaProgram("kustomize", kustomizeVersion), helm ?? ""]
+    .map((program) => dirname(program))
+    .join(delimiter);
 }
 
 /** Close it when the test ends. */

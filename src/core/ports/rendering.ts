@@ -8,6 +8,8 @@ export interface RenderedApp {
   readonly object: KubeObject;
   /** What a Flux app refers to: its source, and the ConfigMaps of its values and variables. */
   readonly related: readonly KubeObject[];
+  /** The names of those ConfigMaps that surely don't exist. An optional one that is in neither list counts as unreadable. */
+  readonly absent?: readonly string[];
 }
 
 /** The files of one commit of a configured repository. */

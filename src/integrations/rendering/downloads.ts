@@ -7,7 +7,8 @@ import type { Manifests } from "../../core/ports/manifests.ts";
 import { filesIn } from "../kubernetes/helm/archive.ts";
 import { makeCache } from "./cache.ts";
 import { type Files, filesOf, memoryStorage } from "./files.ts";
-import { cannot, orThrow, unsupported } from "./refused.ts";
+import { cannot, orThrow } from "./refused.ts";
+import { allowedAddress, download } from "./remote.ts";
 
 export interface ChartAt extends ChartVersion {
   /** Of its repository, or the path above it in a registry. */
@@ -55,8 +56,12 @@ export function openDownloads({ clock, chartRepositories }: DownloadParts, manif
         return Buffer.from(archive.bytes);
       });
     },
-    async remote(address) {
-      throw unsupported(`the remote base ${address}`);
+    async remote(text, allowed) {
+      const address = allowedAddress(text, allowed);
+      const archive = address.urls.join(" ");
+      const data = await kept(archive, () => download(address, allowed));
+      if (address.folder === null) return { kind: "file", data };
+      return { kind: "base", archive, files: await unpack(data, text), folder: address.folder };
     },
   };
 }

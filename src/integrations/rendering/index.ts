@@ -11,6 +11,9 @@ import { sourceTree } from "./argo/source.ts";
 import { makeCache } from "./cache.ts";
 import { type DownloadParts, openDownloads } from "./downloads.ts";
 import { diskStorage, filesOf, type Storage } from "./files.ts";
+import { renderHelmRelease } from "./flux/helm-release.ts";
+import { renderKustomization } from "./flux/kustomization.ts";
+import { gitTree } from "./flux/source.ts";
 import { type ProgramLimits, programRunner } from "./program.ts";
 import { cannot, Refused, unsupported } from "./refused.ts";
 import type { Work } from "./work.ts";
@@ -28,6 +31,8 @@ export interface OpenRenderer extends Renderer {
 
 const renderers: ReadonlyMap<string, (work: Work) => Promise<readonly KubeObject[]>> = new Map([
   ["Application", renderApplication],
+  ["Kustomization", renderKustomization],
+  ["HelmRelease", renderHelmRelease],
 ]);
 
 const maxCachedTrees = 8;
@@ -82,14 +87,11 @@ function keyOf({ app: { object, related }, trees }: RenderJob): string {
     textAt(one, "metadata", "name"),
     one.spec,
   ]);
-  const meant = sourcesIn(object, related).map(([url, revision]) =>
-    trees.findIndex((tree) => tree.matches(url, revision)),
-  );
+  const sources = [...sourcesOf(object.spec).map(sourceTree), ...related.map(gitTree)];
+  const meant = sources.map(([url, revision]) => trees.findIndex((tree) => tree.matches(url, revision)));
   const directories = trees.map(({ directory }) => directory);
   return hash("sha256", JSON.stringify([directories, meant, specs, sourceType, sourceTypes, controllerNamespace]));
 }
-
-const sourcesIn = (object: KubeObject, _related: readonly KubeObject[]) => sourcesOf(object.spec).map(sourceTree);
 
 function asRefusal(error: unknown): Refusal {
   if (error instanceof Refused) return error.refusal;

@@ -74,7 +74,7 @@ async function visit(walk: Walk, place: Place, given: JsonObject): Promise<void>
     const changed: Json[] = [];
     // The later of two patches wins, so it is the narrower input.
     for (const item of listAt(given, key).toReversed()) changed.push(item === null ? null : await change(item));
-    if (key in given) checked[key] = changed.toReversed();
+    if (Array.isArray(given[key])) checked[key] = changed.toReversed();
   };
   const file = (reference: Json | undefined, role: RenderInput["role"]) =>
     copyFile(walk, place, String(reference), role);
@@ -145,7 +145,8 @@ async function generator(walk: Walk, place: Place, item: Json): Promise<Json> {
 
 async function transformer(walk: Walk, place: Place, item: Json): Promise<string> {
   const { work } = walk;
-  const path = isInline(item) || isAddress(String(item)) ? null : joinInside(place.folder, String(item));
+  if (!isInline(item) && isAddress(String(item))) return copyFile(walk, place, String(item), "patch");
+  const path = isInline(item) ? null : joinInside(place.folder, String(item));
   if (path !== null && (await place.files.find(path))?.kind === "folder") {
     blockRender(work, unsupported(`the folder ${path} as a transformer or generator`));
     return resource(walk, place, String(item));

@@ -67,8 +67,7 @@ async function chartOf(work: Work, spec: JsonObject, index: number): Promise<Fil
   if (!work.isRendering) return null;
   const [[url, wanted], name] = [sourceTree(spec), textAt(spec, "chart")];
   const sync = mapAt(work.job.app.object, "status", "sync");
-  const compared = sourcesOf(sync.comparedTo)[index];
-  const isCurrent = compared === undefined || textAt(compared, "targetRevision") === wanted;
+  const isCurrent = textAt(sourcesOf(sync.comparedTo)[index], "targetRevision") === wanted;
   const version = exactVersion(
     name,
     wanted,

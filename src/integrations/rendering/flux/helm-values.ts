@@ -1,0 +1,59 @@
+// Collects a HelmRelease's values: from files beside the chart, from ConfigMaps, and its own.
+import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { RenderedApp } from "../../../core/ports/rendering.ts";
+import { type Files, joinInside } from "../files.ts";
+import type { Release } from "../helm.ts";
+import { cannot, checkKeys, unsupported } from "../refused.ts";
+import { textsAt, type Work } from "../work.ts";
+import { referencedData, referenceTitle, unread } from "./source.ts";
+
+/** They start at the root of the source: of a Git repository, or of a packaged chart. */
+export async function valuesFilesOf(work: Work, files: Files): Promise<readonly string[]> {
+  const settings = mapAt(work.job.app.object, "spec", "chart", "spec");
+  const found: string[] = [];
+  for (const path of textsAt(settings, "valuesFiles").map((one) => joinInside(".", `./${one}`)))
+    if (settings.ignoreMissingValuesFiles !== true || (await files.find(path)) !== null) found.push(path);
+  // The list usually begins with the chart's own, which other releases share.
+  const defaults = joinInside(".", `./${textAt(settings, "chart")}/values.yaml`);
+  for (const path of found.toReversed()) await files.use(path, path === defaults ? "defaults" : "values");
+  return found;
+}
+
+export async function mergedFiles(work: Work, files: Files, paths: readonly string[]): Promise<string> {
+  let merged: JsonObject = {};
+  for (const path of paths) merged = merge(merged, await work.yaml.map(await files.text(path), path));
+  return JSON.stringify(merged);
+}
+
+function merge(earlier: JsonObject, later: JsonObject): JsonObject {
+  const entries = Object.entries(later).map(([key, value]) => {
+    const before = at(earlier, key);
+    return [key, isJsonObject(before) && isJsonObject(value) ? merge(before, value) : value];
+  });
+  return { ...earlier, ...Object.fromEntries(entries) };
+}
+
+export function releaseValues(app: RenderedApp): Pick<Release, "values" | "flags"> {
+  const own = mapAt(app.object, "spec", "values");
+  const [values, flags]: [string[], string[]] = [[], []];
+  for (const reference of listAt(app.object, "spec", "valuesFrom").map((one) => mapAt(one))) {
+    const title = referenceTitle(reference);
+    const refused = checkKeys(reference, "kind name valuesKey targetPath optional", "valuesFrom");
+    if (refused !== null) throw refused;
+    if (reference.kind === "Secret")
+      throw cannot(`it takes values from ${title}, and the bot reads no Secret for a render`);
+    const data = referencedData(app, reference);
+    const text = data === "unknown" ? undefined : at(data, textAt(reference, "valuesKey") || "values.yaml");
+    if (data !== "unknown" && text === undefined && reference.optional === true) continue;
+    if (typeof text !== "string") throw unread(title);
+    const path = textAt(reference, "targetPath");
+    // On Helm's command line a single value always wins. In Flux, that depends on the order.
+    const isOverridden =
+      path === "" ? flags.length > 0 : !/^[\w.-]+$/.test(path) || at(own, ...path.split(".")) !== undefined;
+    if (isOverridden) throw unsupported("a targetPath that other values may override");
+    const [, , quoted] = /^(["'])(.*)\1$/s.exec(text) ?? [];
+    if (path === "") values.push(text);
+    else flags.push(quoted === undefined ? `--set=${path}=${text}` : `--set-string=${path}=${quoted}`);
+  }
+  return { values: [...values, JSON.stringify(own)], flags };
+}

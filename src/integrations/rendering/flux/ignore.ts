@@ -1,0 +1,72 @@
+// Says which files source-controller leaves out of a GitRepository's artifact: fluxcd/pkg/sourceignore.
+import { posix } from "node:path";
+import { type JsonObject, textAt } from "../../../core/json/json.ts";
+import { matchesWildcard } from "../../../core/text/glob.ts";
+import type { Files } from "../files.ts";
+import { unsupported } from "../refused.ts";
+import { textsAt } from "../work.ts";
+
+/** They apply only where the repository has no patterns of its own. */
+const defaults = `*.jpg *.jpeg *.gif *.png *.wmv *.flv *.tar.gz *.zip .github/ .circleci/ .travis.yml .gitlab-ci.yml
+  appveyor.yml .drone.yml cloudbuild.yaml codeship-services.yml codeship-steps.yml .goreleaser.yml .sops.yaml .flux.yaml`;
+const maxPatterns = 1_000;
+
+interface Pattern {
+  readonly isNegated: boolean;
+  /** From the repository's root. */
+  readonly steps: readonly string[];
+  readonly isFolder: boolean;
+}
+
+export function ignoredBy(files: Files, source: JsonObject): (path: string) => Promise<boolean> {
+  const known = new Map<string, Promise<readonly Pattern[]>>();
+  const read = async (folder: string): Promise<readonly Pattern[]> => {
+    const above = folder === "." ? [] : await patternsFor(posix.dirname(folder));
+    const file = posix.join(folder, ".sourceignore");
+    await files.use(file, "other");
+    return (await files.find(file)) === null ? above : [...above, ...parse(await files.text(file), folder)];
+  };
+  const patternsFor = (folder: string): Promise<readonly Pattern[]> => {
+    const patterns = known.get(folder) ?? read(folder);
+    known.set(folder, patterns);
+    return patterns;
+  };
+  const inSpec = parse(textAt(source, "spec", "ignore"), ".");
+  const sparse = textsAt(source, "spec", "sparseCheckout").map((one) => posix.join(".", one).replace(/\/$/, ""));
+  return async (path) => {
+    if (sparse.length > 0 && !sparse.some((folder) => folder === "." || path.startsWith(folder))) return true;
+    const own = [...(await patternsFor(posix.dirname(path))), ...inSpec];
+    const patterns = own.length > 0 ? own : parse(defaults.replaceAll(/\s+/g, "\n"), ".");
+    return patterns.findLast((pattern) => matches(pattern, path.split("/")))?.isNegated === false;
+  };
+}
+
+function parse(text: string, folder: string): readonly Pattern[] {
+  const lines = text.split("\n").filter((line) => line.trim() !== "" && !line.startsWith("#"));
+  if (lines.length > maxPatterns) throw unsupported(`more than ${maxPatterns} patterns in .sourceignore`);
+  return lines.map((line) => {
+    if (/[?[\\]/.test(line)) throw unsupported(`the pattern “${line}” of files to ignore`);
+    const glob = line.trimEnd().replace(/^!/, "");
+    const isAnchored = glob.slice(0, -1).includes("/");
+    const steps = posix.join(folder, isAnchored ? "" : "**", glob).split("/");
+    return {
+      isNegated: line.startsWith("!"),
+      steps: steps.filter((step) => step !== ""),
+      isFolder: glob.endsWith("/"),
+    };
+  });
+}
+
+/** Also if it matches a folder above the file. */
+function matches({ steps, isFolder }: Pattern, names: readonly string[]): boolean {
+  let ends = [0];
+  for (const step of steps) {
+    const [first] = ends;
+    if (first === undefined) return false;
+    ends =
+      step === "**"
+        ? [...names.keys()].slice(first)
+        : ends.flatMap((end) => (end < names.length && matchesWildcard(step, names[end] ?? "") ? [end + 1] : []));
+  }
+  return ends.some((end) => !isFolder || end < names.length);
+}

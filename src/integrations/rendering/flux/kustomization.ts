@@ -1,0 +1,74 @@
+// Renders a Flux Kustomization as kustomize-controller does: fluxcd/pkg/kustomize/kustomize_generator.go.
+import { posix } from "node:path";
+import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { joinInside } from "../files.ts";
+import { kustomizationFile, kustomize, readKustomization } from "../kustomize.ts";
+import { inNamespace, objectsIn, withMetadata } from "../objects.ts";
+import { checkKeys, isEmpty, unsupported } from "../refused.ts";
+import { blockRender, textsAt, type Work } from "../work.ts";
+import { type Artifact, artifactOf, fluxSource } from "./source.ts";
+import { substituteAll } from "./substitute.ts";
+
+const fields = `sourceRef path targetNamespace namePrefix nameSuffix images patches components ignoreMissingComponents
+  buildMetadata commonMetadata postBuild decryption deletionPolicy dependsOn force healthCheckExprs healthChecks ignore
+  interval kubeConfig prune retryInterval serviceAccountName suspend timeout wait`;
+
+export async function renderKustomization(work: Work): Promise<readonly KubeObject[]> {
+  const { app } = work.job;
+  const spec = mapAt(app.object, "spec");
+  blockRender(work, checkKeys(spec, fields, "the Kustomization"));
+  const source = fluxSource(app);
+  if (source.kind !== "GitRepository") throw unsupported(`a Kustomization from a ${source.kind}`);
+  const artifact = artifactOf(work, source);
+  const folder = joinInside(".", `./${textAt(spec, "path")}`);
+  if (artifact === null || (!work.isRendering && (await artifact.files.find(folder)) === null)) return [];
+  const { files } = artifact;
+  const own = await readKustomization(work, files, folder);
+  const base = own ?? { resources: await scan(work, artifact, folder) };
+  const components = [...textsAt(base, "components")];
+  for (const one of textsAt(spec, "components"))
+    if (spec.ignoreMissingComponents !== true || (await files.find(joinInside(folder, one))) !== null)
+      components.push(one);
+  const added = Object.entries({
+    // Flux sets it so that kustomize does not take the file for empty.
+    buildMetadata: spec.buildMetadata ?? (isEmpty(base.resources) ? ["originAnnotations"] : []),
+    namespace: spec.targetNamespace,
+    namePrefix: spec.namePrefix,
+    nameSuffix: spec.nameSuffix,
+    patches: [...listAt(base, "patches"), ...listAt(spec, "patches")],
+    images: listAt(spec, "images").reduce(withImage, listAt(base, "images")),
+    components,
+  }).filter(([, value]) => !isEmpty(value));
+  const kustomization = { ...base, ...(Object.fromEntries(added) as JsonObject) };
+  const documents = await kustomize(work, { files, folder, kustomization, decrypts: !isEmpty(spec.decryption) });
+  if (own === null) await files.use(folder, "folder");
+  if (!work.isRendering) return [];
+  const objects = await objectsIn(work, await substituteAll(work, documents));
+  return withMetadata(inNamespace(objects, "", app.object), mapAt(spec, "commonMetadata"));
+}
+
+/** An entry changes the kustomization's own for that image. Tag and digest are replaced together. */
+function withImage(images: readonly Json[], given: Json): readonly Json[] {
+  const { name, newName = "", newTag = "", digest = "" } = mapAt(given);
+  const index = images.findIndex((one) => textAt(one, "name") === name);
+  if (index === -1) return [...images, given];
+  const version = newTag === "" && digest === "" ? {} : { newTag, digest };
+  return images.with(index, { ...mapAt(images[index]), ...(newName === "" ? {} : { newName }), ...version });
+}
+
+/** Without a kustomization, Flux takes every YAML file below the folder, and each folder that has one as a whole. */
+async function scan(work: Work, artifact: Artifact, root: string, below = "."): Promise<readonly string[]> {
+  const { files, isIgnored } = artifact;
+  const found: string[] = [];
+  for (const [name, kind] of await files.list(posix.join(root, below))) {
+    await work.step();
+    const [relative, path] = [posix.join(below, name), posix.join(root, below, name)];
+    // The artifact has no links.
+    const file =
+      kind === "folder" ? await kustomizationFile(files, path) : kind === "file" && /\.ya?ml$/.test(name) ? path : null;
+    if (file !== null && !(await isIgnored(file))) found.push(`./${relative}`);
+    else if (kind === "folder") found.push(...(await scan(work, artifact, root, relative)));
+  }
+  return found;
+}

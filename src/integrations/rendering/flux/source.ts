@@ -1,0 +1,55 @@
+// Finds what a Flux app refers to among the related objects: its source and its ConfigMaps.
+import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { RenderedApp } from "../../../core/ports/rendering.ts";
+import { type FluxName, fluxNameOf, formatFluxName, sourceOf } from "../../../kubernetes/gitops/flux-source.ts";
+import type { Files } from "../files.ts";
+import { cannot, type Refused, unsupported } from "../refused.ts";
+import { blockRender, treeOf, type Work } from "../work.ts";
+import { ignoredBy } from "./ignore.ts";
+
+export const unread = (title: string): Refused =>
+  cannot(`${title} is missing, or can't be read`, "Ask for the right to read it, or make this change in Git by hand.");
+
+const relatedOf = ({ related }: RenderedApp, name: FluxName): JsonObject | undefined =>
+  related.find((one) => formatFluxName(fluxNameOf(one)) === formatFluxName(name));
+
+export function fluxSource(app: RenderedApp): JsonObject {
+  const name = sourceOf(app.object);
+  const source = name === null ? undefined : relatedOf(app, name);
+  if (source === undefined) throw unread(name === null ? "its source" : formatFluxName(name));
+  return source;
+}
+
+/** "unknown": the bot did not get it. It never gets a Secret. */
+export function referencedData(app: RenderedApp, reference: Json): JsonObject | "unknown" {
+  const { kind, name, optional } = mapAt(reference);
+  if (kind !== "ConfigMap") return "unknown";
+  if (optional === true && app.absent?.includes(String(name))) return {};
+  const found = relatedOf(app, { ...fluxNameOf(app.object), kind, name: String(name) });
+  return found === undefined ? "unknown" : mapAt(found, "data");
+}
+
+export const referenceTitle = (reference: Json): string => `${textAt(reference, "kind")} ${textAt(reference, "name")}`;
+
+/** In source-controller's order of precedence. */
+export function gitTree(source: JsonObject): readonly [url: string, revision: string] {
+  const ref = (key: string): string => textAt(source, "spec", "ref", key);
+  const tag = ref("semver") || ref("tag");
+  return [
+    textAt(source, "spec", "url"),
+    ref("commit") || ref("name") || (tag && `refs/tags/${tag}`) || ref("branch") || "master",
+  ];
+}
+
+export interface Artifact {
+  readonly files: Files;
+  /** Whether source-controller leaves the file out. */
+  readonly isIgnored: (path: string) => Promise<boolean>;
+}
+
+/** null only while the inputs are listed, for another repository. */
+export function artifactOf(work: Work, source: JsonObject): Artifact | null {
+  if (listAt(source, "spec", "include").length > 0) blockRender(work, unsupported("a GitRepository with “include”"));
+  const files = treeOf(work, ...gitTree(source));
+  return files === null ? null : { files, isIgnored: ignoredBy(files, source) };
+}

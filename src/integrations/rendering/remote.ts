@@ -1,0 +1,71 @@
+// Downloads a kustomization's remote resource or base, so that kustomize itself never calls out and needs no git.
+import { call } from "../https/get.ts";
+import { joinInside } from "./files.ts";
+import { cannot, unsupported } from "./refused.ts";
+
+export interface RemoteAddress {
+  /** The first that exists counts. */
+  readonly urls: readonly string[];
+  /** In the archive of a repository. null for a single file. */
+  readonly folder: string | null;
+}
+
+const maxBytes = 30_000_000;
+const maxRedirects = 5;
+
+/** Splits an address as kustomize does: internal/git/repospec.go. */
+export function allowedAddress(address: string, allowed: readonly string[]): RemoteAddress {
+  const whole = address.replace(/^git::/, "").replace(/^github\.com\//, "https://$&");
+  if (!isAllowed(whole, allowed))
+    throw cannot(
+      `it loads ${address}, which is not among the repository's allowedRemotes`,
+      "The bot's admin can allow that address: see docs/use/delivery/rendering.md.",
+    );
+  const url = URL.parse(whole);
+  if (url === null || !/^https?:$/.test(url.protocol)) throw unsupported(`${address}, which is no address of https`);
+  if (/\.(?:ya?ml|json)$/.test(url.pathname)) return { urls: [url.href], folder: null };
+  const [, repository, folder = ""] =
+    /^(\/.+?)(?:\.git(?:\/|$)|\/\/)(.*)$/.exec(url.pathname) ?? /^(\/[^/]+\/[^/]+)(.*)$/.exec(url.pathname) ?? [];
+  const ref = url.searchParams.get("ref") ?? url.searchParams.get("version") ?? "HEAD";
+  if (repository === undefined || !/^\w[\w./+-]*$/.test(ref) || ref.includes(".."))
+    throw unsupported(`the address ${address}`);
+  const home = `${url.origin}${repository}`;
+  // GitHub, Gitea and Forgejo, then GitLab.
+  return {
+    urls: [`${home}/archive/${ref}.tar.gz`, `${home}/-/archive/${ref}/base.tar.gz`],
+    folder: joinInside(".", `./${folder}`),
+  };
+}
+
+/** A beginning counts only up to a whole name, so `…/acme` does not allow `…/acme-other`. */
+function isAllowed(address: string, allowed: readonly string[]): boolean {
+  if (/[\\\s\p{Cc}]|\/\.\.|%(?:2e|2f|5c)/iu.test(address)) return false;
+  const continues = (start: string): boolean =>
+    start.endsWith("/") || /^(?:$|[/?]|\.git(?:$|[/?]))/.test(address.slice(start.length));
+  return allowed.some((start) => start !== "" && address.startsWith(start) && continues(start));
+}
+
+/** It sends no credential. Hosts redirect to their storage, which must be public unless it is allowed too. */
+export async function download({ urls }: RemoteAddress, allowed: readonly string[]): Promise<Buffer> {
+  let why = "";
+  for (const first of urls) {
+    let url = URL.parse(first);
+    for (let step = 0; url !== null && step <= maxRedirects; step += 1) {
+      const from: URL = url;
+      const got: { bytes?: Buffer; location?: string } = {};
+      const answer = await call(from, {
+        method: "GET",
+        headers: {},
+        maxBytes,
+        timeoutMs: 60_000,
+        privateAddresses: step === 0 || isAllowed(from.href, allowed),
+        onBytes: (bytes) => Object.assign(got, { bytes }),
+        onRedirect: (location) => Object.assign(got, { location }),
+      });
+      if (answer.kind === "answer" && answer.status === 200 && got.bytes !== undefined) return got.bytes;
+      if (first === urls[0]) why = answer.kind === "answer" ? `it answered with status ${answer.status}` : answer.why;
+      url = got.location === undefined ? null : URL.parse(got.location, from.href);
+    }
+  }
+  throw cannot(`${urls[0]} can't be downloaded: ${why}`, "Send the command again, or make this change in Git by hand.");
+}
