@@ -177,6 +177,8 @@ export const slowFiles: readonly string[] = [
   "test/integrations/pictures/drawn.test.ts",
   "test/integrations/prometheus/named.test.ts",
   "test/integrations/query-engine/query-engine.test.ts",
+  "test/integrations/rendering/program.test.ts",
+  "test/integrations/rendering/renderer.test.ts",
   "test/integrations/slack/answers.test.ts",
   "test/integrations/slack/authenticity.test.ts",
   "test/integrations/slack/block-fallback.test.ts",

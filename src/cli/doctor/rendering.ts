@@ -1,16 +1,17 @@
 // Checks that the programs which render apps are installed, if the configuration names Git repositories.
 
-import { listAt } from "../../core/json/json.ts";
 import { systems } from "../../integrations/index.ts";
 import { findProgram } from "../../integrations/rendering/program.ts";
+import { configuredOf } from "../../integrations/system/open.ts";
+import { isOverHttps } from "../../integrations/system/over-nats.ts";
 import { type Check, ok, warn } from "./finding.ts";
 
 const what = "rendering";
 const needs = { kustomize: "Kustomize apps and Flux Kustomizations", helm: "apps with a Helm chart" } as const;
 
 export const checkRendering: Check = async ({ config, env }) => {
-  const servers = systems.flatMap(({ name }) => listAt(config.file, name));
-  if (!servers.some((server) => listAt(server, "repositories").some((one) => typeof one === "object"))) return [];
+  const hosts = systems.filter(isOverHttps).filter((system) => system.repositories !== undefined);
+  if (hosts.every((host) => configuredOf(host, config).length === 0)) return [];
   return (["kustomize", "helm"] as const).map((program) => {
     const path = findProgram(program, env.PATH ?? "");
     if (path !== null) return ok(what, `The bot renders ${needs[program]} with ${path}.`);
