@@ -17,10 +17,7 @@ export function makeCache<T>(maxWeight: number): Cache<T> {
     drop(key);
     entries.set(key, entry);
     total += entry.weight;
-    for (const oldest of entries.keys()) {
-      if (total <= maxWeight) break;
-      drop(oldest);
-    }
+    while (total > maxWeight) drop(entries.keys().next().value ?? key);
     return entry.value;
   };
 }

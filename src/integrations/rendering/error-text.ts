@@ -4,7 +4,8 @@ import { withoutSecretsOf } from "../../core/secrets/secrets.ts";
 
 const holdsSecrets = /\bkind["']?\s*:\s*["']?Secret\b|\bstringData\b|\bsecretGenerator\b/;
 const isManifest = /\bapiVersion["']?\s*:/;
-const isTemplate = /\/templates\/|\.tgz$/;
+/** Of a chart. Their words are those of Helm's own messages. */
+const holdsNoValues = /^chart\/.*(?:\btemplates\/|(?:\.tgz|\.md|\.lock|\.helmignore|LICENSE)$)/;
 const harmlessLine = /^[\s-]*(?:apiVersion|kind|name|namespace|type):[^{,]*$/;
 const word = /[^\s"'`{}[\],:=\\]{4,}/g;
 const maxScannedCharacters = 1_000_000;
@@ -14,7 +15,7 @@ export async function safeError(error: string, files: ReadonlyMap<string, string
   let said = error.slice(0, 5_000).replaceAll(/\[\d+(?: \d+){3,}\]?|`[^`]*`/g, "***");
   const pause = timeSlices();
   for (const [name, data] of files) {
-    if (isTemplate.test(name)) continue;
+    if (holdsNoValues.test(name)) continue;
     const text = data.toString();
     // A generator reads any file, and then nothing in the file says that it is secret.
     const isSecret = holdsSecrets.test(text) || (!/\.(?:ya?ml|json)$/.test(name) && !isManifest.test(text));

@@ -1,5 +1,6 @@
 // Reads the files of a tree or an archive. No path and no link leads out of it.
-import { readdir, readFile, readlink, stat } from "node:fs/promises";
+import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readFile, readlink } from "node:fs/promises";
 import { posix } from "node:path";
 import type { RenderInput } from "../../core/ports/rendering.ts";
 import { decodeText } from "../../core/text/decode-text.ts";
@@ -27,6 +28,7 @@ export interface Files {
 }
 
 const maxFileBytes = 30_000_000;
+const smallFileBytes = 64_000;
 const maxLinks = 20;
 
 export function joinInside(folder: string, relative: string): string {
@@ -36,11 +38,14 @@ export function joinInside(folder: string, relative: string): string {
   return path;
 }
 
-/** Caches the listings, because a tree never changes. */
+/**
+ * Caches the listings, because a tree never changes. A plan makes thousands of small reads, which cost several times as
+ * much through the thread pool. So they are synchronous, and `Work.step` lets other work run between them.
+ */
 export function diskStorage(directory: string): Storage {
   const listings = makeCache<ReadonlyMap<string, Kind>>(20_000);
   const list = async (folder: string): Promise<ReadonlyMap<string, Kind>> => {
-    const entries = await readdir(posix.join(directory, folder), { withFileTypes: true });
+    const entries = readdirSync(posix.join(directory, folder), { withFileTypes: true });
     const sorted = entries.toSorted((a, b) => (a.name < b.name ? -1 : 1));
     return new Map(sorted.map((one) => [one.name, one.isDirectory() ? "folder" : one.isFile() ? "file" : "link"]));
   };
@@ -48,8 +53,9 @@ export function diskStorage(directory: string): Storage {
     list: (folder) => listings(folder, () => list(folder)),
     async read(file) {
       const path = posix.join(directory, file);
-      if ((await stat(path)).size > maxFileBytes) throw cannot(`${file} has more than ${maxFileBytes / 1e6} MB`);
-      return readFile(path);
+      const { size } = statSync(path);
+      if (size > maxFileBytes) throw cannot(`${file} has more than ${maxFileBytes / 1e6} MB`);
+      return size < smallFileBytes ? readFileSync(path) : readFile(path);
     },
     target: (link) => readlink(posix.join(directory, link)),
   };
@@ -106,7 +112,7 @@ async function find(storage: Storage, path: string, linksLeft: number): ReturnTy
   const names = path === "." ? [] : path.split("/");
   let folder = ".";
   for (const [index, name] of names.entries()) {
-    const [here, rest] = [posix.join(folder, name), names.slice(index + 1)];
+    const [here, rest] = [folder === "." ? name : `${folder}/${name}`, names.slice(index + 1)];
     const kind = (await storage.list(folder)).get(name);
     if (kind === undefined) return null;
     if (kind === "file") return rest.length === 0 ? { path: here, kind } : null;

@@ -32,7 +32,8 @@ test("Guarantee (git): a render ends at its limits of time, output and memory", 
 
 test("Guarantee (git): a failed render quotes no secret of the repository", async (t) => {
   const files = {
-    "secret.yaml": "kind: Secret\nmetadata:\n  name: database\ndata:\n  a: b3BlbnNlc2FtZQ==\n",
+    "chart/README.md": "The database has tables.",
+    "tree/templates/secret.yaml": "kind: Secret\nmetadata:\n  name: database\ndata:\n  a: b3BlbnNlc2FtZQ==\n",
     "db.env": "ANY=plainwords\n",
     "values/0.yaml": "password: hunter2hunter2\n",
   };
