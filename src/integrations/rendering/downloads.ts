@@ -10,12 +10,12 @@ import { type Files, filesOf, memoryStorage } from "./files.ts";
 import { cannot, orThrow } from "./refused.ts";
 import { allowedAddress, download } from "./remote.ts";
 
-export interface ChartAt extends ChartVersion {
+interface ChartAt extends ChartVersion {
   /** Of its repository, or the path above it in a registry. */
   readonly url: string;
 }
 
-export type Remote =
+type Remote =
   | { readonly kind: "file"; readonly data: Buffer }
   | { readonly kind: "base"; readonly archive: string; readonly files: Files; readonly folder: string };
 
