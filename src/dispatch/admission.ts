@@ -19,7 +19,7 @@ import { normalizeForChange } from "../kubernetes/normalise.ts";
 import { splitPatch } from "../kubernetes/routes.ts";
 import type { Deps } from "./deps.ts";
 import { clusterConfig } from "./deps.ts";
-import { stopPrefix, syncOf } from "./syncs/started.ts";
+import { startedSyncOf, stopPrefix } from "./syncs/started.ts";
 
 export interface Admission {
   readonly cluster: string;
@@ -44,7 +44,8 @@ export async function isAdmitted(deps: Pick<Deps, "store" | "config">, write: Ad
   const id = parseRequestId(write.claim);
   const request = id === null ? null : await deps.store.requests.get(id);
   if (request === null || !(await isApprovedDigest(deps.store, request))) return false;
-  if (request.state === "verifying") return isNextStep(await deps.store.temporaryChanges.get(request.id), write);
+  if (request.state === "verifying")
+    return isSyncOfCommit(request, write) || isNextStep(await deps.store.temporaryChanges.get(request.id), write);
   if (request.state !== "executing") return false;
   if (request.plan.changes.some((change) => change.kind === "release" && isOfRelease(change, write))) return true;
   const unstable = clusterConfig(deps, write.cluster)?.unstablePaths ?? [];
@@ -121,6 +122,16 @@ function asStored({ resource, after }: Admission): JsonObject | null {
   };
 }
 
+/** The bot syncs an app to its commit while the request is being verified. It stores the operation before it sends it. */
+function isSyncOfCommit({ execution }: Request, write: Admission): boolean {
+  const { before, after } = write;
+  const sync = execution?.commit?.syncs?.at(-1);
+  if (sync === undefined || before === null || write.subresource !== "" || !isOf(sync.app, write)) return false;
+  return (
+    before.operation === undefined && fieldsOf({ before: { ...before, operation: sync.operation }, after }).length === 0
+  );
+}
+
 /** A canary takes its later steps while its request is being verified. It stores each before it sends it. */
 function isNextStep(temporary: TemporaryChange | null, write: Admission): boolean {
   const next = temporary?.ending === null && temporary.outcome === null ? temporary.course?.next : null;
@@ -138,7 +149,7 @@ function setsWeights({ object, canary }: TemporaryChange, split: Json, write: Ad
 async function isWithdrawal({ requests, audit }: Store, write: Admission): Promise<boolean> {
   const id = parseRequestId(write.claim.slice(stopPrefix.length));
   const request = id === null ? null : await requests.get(id);
-  const sync = request && syncOf(request.plan);
+  const sync = request && startedSyncOf(request);
   if (request === null || sync === null || write.operation !== "UPDATE" || !isOf(sync.object, write)) return false;
   const { operation, ...rest } = write.before ?? {};
   if (!carriesToken(operation, sync.token) || fieldsOf({ before: rest, after: write.after }).length > 0) return false;

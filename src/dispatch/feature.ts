@@ -29,6 +29,7 @@ import type { Deps } from "./deps.ts";
 import type {
   ChangeStep,
   CommandDeps,
+  CommitOutcome,
   CommitStep,
   CutShort,
   ExecutionContext,
@@ -89,7 +90,7 @@ export interface Feature {
       request: Request,
       one: ChangeStep<RunbookChange>,
     ) => Promise<Stepped | CutShort>;
-    readonly commit?: (acting: ExecutionContext, request: Request, one: CommitStep) => Promise<Stepped | CutShort>;
+    readonly commit?: (acting: ExecutionContext, request: Request, one: CommitStep) => Promise<CommitOutcome>;
   };
   /** Returns the effect that makes this change in an outside system, or null where the change is not this feature's. */
   readonly effect?: (deps: Deps, id: RequestId, change: EffectChange) => Effect | Refusal | null;
@@ -156,7 +157,13 @@ export type InTransition = (tx: Tx, next: Request) => Promise<Refusal | null>;
 
 export interface FeatureGoals {
   readonly procedure: Extract<Goal, { kind: "procedure" }>;
-  readonly commit: Extract<Goal, { kind: "commit" }>;
+  readonly commit: {
+    readonly afterwards: readonly Goal[];
+    /** Watches one of them with the kernel's watchers, and shows its progress. */
+    readonly watch: (goal: Goal) => Promise<GoalOutcome>;
+    /** While a pull request waits, the plan's `verifyWithinMs` does not run. This starts it. */
+    readonly startTimer: () => void;
+  };
   readonly canary: Extract<Goal, { kind: "canary" }>;
   readonly access: Extract<Goal, { kind: "access" }>;
   /** A Job that validates a dataset has ended. */

@@ -71,7 +71,11 @@ export interface ChangeStep<C extends PlannedChange> {
 export interface CommitStep extends ChangeStep<CommitChange> {
   /** Why nothing more may be sent, or null. After a crash it also checks the approvals again. */
   readonly maySend: (request: Request) => Promise<Refusal | null>;
+  /** The runner is shutting down. */
+  readonly mustLeave: () => boolean;
 }
+
+export type CommitOutcome = Stepped | Exclude<ApplyOutcome, { readonly kind: "all-written" }>;
 
 export interface CommandDeps extends ExecutionDeps {
   readonly reads: ReadLog;

@@ -10,7 +10,7 @@ import { refuse } from "../core/refusal.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
 import type { Feature, FeatureGoals, GoalWatcher, InTransition, NextChange } from "./feature.ts";
-import type { ChangeStep, CommitStep, CutShort, ExecutionContext, Stepped } from "./handling.ts";
+import type { ChangeStep, CommitOutcome, CommitStep, CutShort, ExecutionContext, Stepped } from "./handling.ts";
 
 type WithFeatures = Pick<Deps, "features">;
 
@@ -72,7 +72,7 @@ export async function commitInFeature(
   acting: ExecutionContext,
   request: Request,
   one: CommitStep,
-): Promise<Stepped | CutShort> {
+): Promise<CommitOutcome> {
   const executor = firstOf(acting.deps, ({ changes }) => changes?.commit);
   if (executor !== undefined) return executor(acting, request, one);
   return { kind: "stopped", outcome: "failed", says: "This bot has no feature that makes a commit." };

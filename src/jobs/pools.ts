@@ -14,6 +14,7 @@ const poolOfKind: Readonly<Record<JobKind, JobPool>> = {
   timed: "ends",
   "auto-undo": "ends",
   "stop-sync": "ends",
+  "close-pull-request": "people",
   "freeze-over": "ends",
   "grant-warn": "people",
   "follow-up": "people",

@@ -13,11 +13,18 @@ const kind = { group: "acme.example", version: "v1", resource: "things", namespa
 const object = { cluster: "production", kind, namespace: "storefront", name: "gallery", uid: "" } as ObjectRef;
 
 function admits(
-  { state = "verifying", changes = [] as object[], temporary = {}, goals = [] as object[], isRecorded = true },
+  {
+    state = "verifying",
+    changes = [] as object[],
+    temporary = {},
+    goals = [] as object[],
+    isRecorded = true,
+    execution = { steps: [] } as object,
+  },
   write: Partial<Admission>,
 ) {
   const store = {
-    requests: { get: async () => ({ id, state, plan: { digest: "d", changes, goals } }) },
+    requests: { get: async () => ({ id, state, execution, plan: { digest: "d", changes, goals } }) },
     audit: { list: async () => (isRecorded ? [{ digest: "d", outcome: "ok" }] : []) },
     temporaryChanges: { get: async () => temporary },
   };
@@ -94,4 +101,21 @@ test("the webhook admits the withdrawal of a request's own sync, after its audit
   assert.equal(await admits({ ...ended, isRecorded: false }, write), false);
   for (const wrong of [{ before: syncing("r-another") }, { after: { spec: { project: "other" } } }, { name: "other" }])
     assert.equal(await admits(ended, { ...write, ...wrong }), false);
+});
+
+test("Guarantee (git): The admission webhook admits the stored sync of a commit, and no other change to the app", async () => {
+  const operation = { sync: { revision: "a".repeat(40) } };
+  const execution = { commit: { syncs: [{ app: object, operation }] } };
+  const before = { kind: "Application", spec: { project: "shop" } };
+  const write = { before, after: { ...before, operation } };
+  const temporary = { ending: {} };
+  assert.equal(await admits({ execution, temporary }, write), true);
+  assert.equal(await admits({ temporary }, write), false);
+  for (const wrong of [
+    { after: { ...before, operation: { sync: { revision: "main" } } } },
+    { after: { ...write.after, spec: { project: "other" } } },
+    { before: { ...before, operation: { sync: {} } } },
+    { name: "other" },
+  ])
+    assert.equal(await admits({ execution, temporary }, { ...write, ...wrong }), false);
 });

@@ -253,13 +253,15 @@ function stepAudit(request: Request, step: StepRecord): Effect {
   return audit("write.failed", request, { outcome: state === "refused" ? "refused" : "failed", details });
 }
 
-/** Every change of the plan was written or found done. */
+/** Every change of the plan was written, found done, or proposed in a pull request. */
 export function writtenAll(request: Request, event: Of<"written-all">, _context: LifecycleContext): Stepped | Refusal {
   const held = heldBy(request, event, null);
   if (held.kind === "refusal") return held;
   if (request.state !== "executing")
     return refuse("already-so", `All changes of ${request.id} are written already.`, requestDetailsHint(request));
-  const written = held.execution.steps.filter((step) => step.state === "written" || step.state === "found-done").length;
+  const written = held.execution.steps.filter(({ state }) =>
+    ["written", "found-done", "proposed"].includes(state),
+  ).length;
   if (written < request.plan.changes.length)
     return refuse(
       "bad-argument",

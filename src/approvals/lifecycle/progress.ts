@@ -2,7 +2,7 @@
 
 import { isHuman } from "../../core/person.ts";
 import { formatAgentSuffix } from "../../core/records/agent.ts";
-import { activeVotes, type Request, type Vote, voidBreakGlassUse } from "../../core/records/request.ts";
+import { activeVotes, isUnmerged, type Request, type Vote, voidBreakGlassUse } from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { meetingEach } from "../policy/strictest.ts";
 import { mayStop } from "../quorum/counting-votes.ts";
@@ -172,7 +172,11 @@ function expired(request: Request, now: number, why: string): Stepped {
   };
 }
 
-/** Before the start, cancels the request. While its result is being watched, ends the watch. */
+/** A merge that is on its way may still land. */
+const mayHaveChanged = (request: Request): boolean =>
+  request.state === "verifying" && (!isUnmerged(request) || typeof request.execution?.commit?.sentAt === "number");
+
+/** Before the start or the merge, cancels the request. While its result is being watched, ends the watch. */
 export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: LifecycleContext): Stepped | Refusal {
   const requirement = request.undoes?.met ?? request.requirement;
   const isApprover = requirement !== null && mayStop(requirement, by.groups);
@@ -196,7 +200,7 @@ export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: 
       `To stop that: \`/ops stop run ${request.under.run}\``,
     );
   const details = { reason };
-  if (request.state === "verifying") {
+  if (mayHaveChanged(request)) {
     const next: Request = { ...request, state: "superseded", endedAt: now, says: `watching ended by ${by.name}` };
     return {
       request: next,
@@ -226,7 +230,7 @@ export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: 
 export function calledOff(request: Request, { says }: Of<"called-off">, { now }: LifecycleContext): Stepped | Refusal {
   if (request.state === "executing")
     return refuse("execution-started", `${request.id} is already running.`, requestDetailsHint(request));
-  const state = request.state === "verifying" ? "unconfirmed" : "cancelled";
+  const state = mayHaveChanged(request) ? "unconfirmed" : "cancelled";
   const next: Request = { ...request, state, endedAt: now, startBy: null, says };
   const event =
     state === "cancelled"

@@ -12,6 +12,7 @@ import { grantEvents } from "./of-grants.ts";
 import { identityEvents } from "./of-identity.ts";
 import { incidentEvents } from "./of-incidents.ts";
 import { outsideChangeEvents } from "./of-outside-changes.ts";
+import { pullRequestEvents } from "./of-pull-requests.ts";
 import { requestEvents } from "./of-requests.ts";
 import { runEvents } from "./of-runs.ts";
 import { subscriptionEvents } from "./of-subscriptions.ts";
@@ -28,6 +29,7 @@ export const eventKinds: Readonly<Record<AuditCode, EventKind>> = {
   ...canaryEvents,
   ...undoEvents,
   ...terminationEvents,
+  ...pullRequestEvents,
   ...identityEvents,
   ...requestEvents,
   ...voteEvents,

@@ -47,6 +47,11 @@ const object = (record: AuditRecord) => code(textAt(record.details, "object"));
 const reviewed = ({ details }: AuditRecord) =>
   (details.choice ?? details.state) === "ok" ? "was right" : "was not right";
 
+const ofPullRequest: SentenceTemplate = {
+  did: (record) => say`${object(record)}: ${recordedMessage(record.details)}`,
+  not: "a call to the Git host went wrong",
+};
+
 export const executionSentences = {
   "execution.claimed": { did: () => ["it starts"], not: "it could not start" },
   "execution.refused": { did: () => ["it was stopped before it ran"], not: "it was stopped before it ran" },
@@ -66,6 +71,10 @@ export const executionSentences = {
         ? say`${object(record)} was not changed: ${recordedMessage(record.details)}`
         : say`it is not known whether ${object(record)} changed: ${recordedMessage(record.details)}`,
   },
+  "pull-request.opened": ofPullRequest,
+  "pull-request.merged": ofPullRequest,
+  "pull-request.closing": ofPullRequest,
+  "pull-request.closed": ofPullRequest,
   "execution.verified": {
     did: ({ details }) => {
       const said = recordedMessage(details);

@@ -20,6 +20,7 @@ import { formatAgentSuffix } from "../../core/records/agent.ts";
 import { objectChanges, type Plan, type PlannedChange, runbookChangeIn } from "../../core/records/plan.ts";
 import {
   activeVotes,
+  awaitsMerge,
   isOver,
   type Request,
   type StepRecord,
@@ -292,6 +293,7 @@ export function stateOf(request: Request): string {
   if (request.state === "done" && request.plan.changes.some(isOnlyAnswered)) return "was answered, not read back";
   if (request.state === "done" && request.statement !== undefined) return "is approved and signed";
   if (request.state === "verifying" && runbookChangeIn(request.plan) !== undefined) return stateLabels.executing;
+  if (request.state === "verifying" && awaitsMerge(request)) return "waits for its pull request";
   if (request.state !== "approved") return stateLabels[request.state];
   if (request.onHold === true) return "is approved but on hold";
   return isPlannedLater(request) ? "is approved" : stateLabels.approved;
@@ -377,6 +379,7 @@ export function stepParts(request: Request): readonly Piece[] {
 
 const stepLabels = {
   intended: "is being sent",
+  proposed: "was not changed",
   written: "was written",
   changed: "was written, but the result differs from what was approved",
   refused: "was refused",

@@ -16,6 +16,7 @@ export const allJobKinds = [
   "timed",
   "auto-undo",
   "stop-sync",
+  "close-pull-request",
   "freeze-over",
   "window",
   "campaign",

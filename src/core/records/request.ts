@@ -9,6 +9,7 @@ import type { AfterChange } from "./after-change.ts";
 import type { Proposed } from "./agent.ts";
 import type { AutoUndo, UndoneChange } from "./auto-undo.ts";
 import type { BreakGlassUse } from "./break-glass.ts";
+import type { CommitProgress } from "./commit-progress.ts";
 import type { Severity } from "./incident.ts";
 import type { IncidentPowers } from "./incident-powers.ts";
 import type { Invocation, Plan } from "./plan.ts";
@@ -99,8 +100,16 @@ export interface Called {
 export interface StepRecord {
   readonly index: number;
   readonly object: string;
-  /** `changed`: written, but the cluster stored something else than was approved. */
-  readonly state: "intended" | "written" | "changed" | "refused" | "unknown" | "not-started" | "found-done";
+  /** `changed`: written, but the cluster stored something else than was approved. `proposed`: in an unmerged pull request. */
+  readonly state:
+    | "intended"
+    | "proposed"
+    | "written"
+    | "changed"
+    | "refused"
+    | "unknown"
+    | "not-started"
+    | "found-done";
   readonly says: string;
   /** resourceVersion that the write returned. */
   readonly resourceVersion: string | null;
@@ -121,6 +130,7 @@ export interface Execution {
   readonly steps: readonly StepRecord[];
   /** For a plan that starts an Argo CD sync: the requester at the start, with whose rights the bot can stop it. */
   readonly as?: Person;
+  readonly commit?: CommitProgress;
 }
 
 /** Ties a request to the run that it is a step of. */
@@ -250,6 +260,22 @@ export function hasExpired({ state, expiresAt, startBy }: Request, now: number):
 
 export function isOver(request: Request): boolean {
   return endStates.has(request.state);
+}
+
+export const awaitsMerge = ({ execution }: Request): boolean =>
+  execution?.steps.some(({ state }) => state === "proposed") === true;
+
+/** Whether its only change is a pull request that is not merged, so that it has changed nothing. */
+export function isUnmerged({ plan, execution }: Request): boolean {
+  const [change, other] = plan.changes;
+  return change?.kind === "commit" && change.delivery === "pullRequest" && !other && !execution?.commit?.landed;
+}
+
+/** When it began to change something, or null. A pull request does so with its merge. */
+export function changedAtOf(request: Request): number | null {
+  const { plan, execution } = request;
+  if (execution === null || isUnmerged(request)) return null;
+  return (plan.changes.length === 1 ? execution.commit?.landed?.at : undefined) ?? execution.startedAt;
 }
 
 /** Whether its next stage is still to be requested. Until then, the data for that stage is needed. */

@@ -7,7 +7,7 @@ import { fullName, type KubeObject, type ObjectRef } from "../../core/kube/kube.
 import type { Person } from "../../core/person.ts";
 import type { AfterChange, CheckedWorkload, PodFigures } from "../../core/records/after-change.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { objectChanges, type Plan } from "../../core/records/plan.ts";
+import { allObjectChanges, objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isApprovedWithRun, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { podFigures } from "../../kubernetes/pod-figures.ts";
@@ -30,7 +30,7 @@ export async function noteBefore(deps: Deps, request: Request, plan: Plan, as: P
   const { enabled, windowMs } = deps.config.afterChange;
   // A step of a run has no card, and the fault of a drill is meant to do harm.
   if (!enabled || isApprovedWithRun(request) || plan.drill !== undefined) return null;
-  const changes = plan.changes.flatMap((one) => (one.kind === "release" ? one.objects : objectChanges([one])));
+  const changes = allObjectChanges(plan.changes);
   const direct = changes.filter(affectsPods).map(({ object }) => object);
   // The pods of a changed Deployment may be those of a Rollout, which only the goals name.
   const awaited = direct.length === 0 ? [] : plan.goals.flatMap((goal) => ("object" in goal ? [goal.object] : []));

@@ -7,7 +7,7 @@ import type { Attachment } from "../../core/messages/message.ts";
 import { plotFile } from "../../core/messages/plot-file.ts";
 import type { Person } from "../../core/person.ts";
 import { type AfterChange, type ChangeVerdict, windowEndOf } from "../../core/records/after-change.ts";
-import { isOver, type Request } from "../../core/records/request.ts";
+import { changedAtOf, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { checkSamePerson, requesterOf } from "../decide/requester.ts";
@@ -26,15 +26,15 @@ const plotTimeoutMs = 5_000;
 type Checked = Request & { readonly afterChange: AfterChange };
 
 export const isBeingChecked = (request: Request | null): request is Checked =>
-  request?.afterChange !== undefined && request.afterChange.closedAt === undefined;
+  request?.afterChange !== undefined && request.afterChange.closedAt === undefined && !isUnmerged(request);
 
 /** Empty where nothing is new. */
 export async function checkChange(deps: Deps, request: Checked): Promise<Found> {
-  const { afterChange, state, endedAt, execution, createdAt } = request;
+  const { afterChange, state, endedAt, createdAt } = request;
   const { verdict: shown, windowMs } = afterChange;
   const now = deps.clock.now();
   const end = windowEndOf(request) ?? Number.POSITIVE_INFINITY;
-  const startedAt = execution?.startedAt ?? createdAt;
+  const startedAt = changedAtOf(request) ?? createdAt;
   const moment: Moment = { now, state, endedAt, windowMs, startedAt, isFinal: now >= end };
   const closing = moment.isFinal ? { closedAt: now } : {};
   const plain = (found: Finding): ChangeVerdict => ({

@@ -1,7 +1,6 @@
 // Reads and lists the freezes that people have set. Changes are denied if the list is unreadable or stale.
 
 import { windowsOf } from "../../approvals/freezes/calendar-windows.ts";
-import type { RequestId } from "../../core/ids.ts";
 import { numberAt, textAt } from "../../core/json/json.ts";
 import type { Calendar } from "../../core/policy/policy.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -53,16 +52,6 @@ function windowOfCalendar(calendars: readonly Calendar[], name: string, now: num
     `Nothing was frozen: all days of the calendar ${name} are in the past.`,
     "Name an end instead, for example “for 2h”. Admins add days to policy.calendars.",
   );
-}
-
-/** The job only announces the end. The freeze's window decides when it is over. */
-export function freezeJob(request: RequestId, freeze: { readonly name: string; readonly until: number }): Job {
-  return {
-    id: `freeze-over:${freeze.name}:${freeze.until}`,
-    kind: "freeze-over",
-    request,
-    dueAt: freeze.until,
-  };
 }
 
 /** Announces the end once: the entry is removed with the audit record, so a second job finds nothing. */

@@ -38,7 +38,7 @@ export async function applyChanges(
   let current = request;
   for (const [index, change] of request.plan.changes.entries()) {
     const known = current.execution?.steps.find((step) => step.index === index);
-    if (known?.state === "written" || known?.state === "found-done") continue;
+    if (known?.state === "written" || known?.state === "found-done" || known?.state === "proposed") continue;
     // A step that failed before an interruption still fails after it.
     if (known?.state === "changed" || known?.state === "refused")
       return { kind: "stopped", outcome: "failed", says: known.says };

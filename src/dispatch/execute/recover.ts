@@ -7,7 +7,7 @@ import { quorumOf } from "../../approvals/quorum/counting-votes.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { changesOnlySettings, objectChanges } from "../../core/records/plan.ts";
-import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
+import { activeBreakGlassUse, isUnmerged, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { checkUndoFits } from "../auto-undo/check.ts";
 import { decideAgain } from "../decide/decide-again.ts";
@@ -96,6 +96,7 @@ function endUnseen(
   refusal: Refusal,
 ): { outcome: "failed" | "unknown" | "unconfirmed"; says: string } {
   const why = `It was interrupted, and can't be checked as the requester: ${refusal.message}`;
+  if (isUnmerged(request)) return { outcome: "failed", says: `The bot merges nothing. ${why}` };
   if (request.state === "verifying") return { outcome: "unconfirmed", says: `Not confirmed. ${why}` };
   if ((request.execution?.steps.length ?? 0) === 0) return { outcome: "failed", says: `Nothing was sent. ${why}` };
   return {
@@ -106,13 +107,13 @@ function endUnseen(
 
 /**
  * A change that was not sent before the interruption starts only if it could be claimed now: in time, allowed, not
- * frozen, and with approvals that still count.
+ * frozen, and with approvals that still count. A merge or a sync has a deadline of its own, in place of `startBy`.
  */
-async function checkStillAllowed(deps: Deps, request: Request): Promise<Refusal | null> {
+export async function checkStillAllowed(deps: Deps, request: Request): Promise<Refusal | null> {
   const through = { throughFreezes: goesThroughFreezes(deps, request) };
   const forbids = (await checkMayWrite(deps, request, through)) ?? (await checkStart(deps, request));
   if (forbids !== null) return forbids;
-  if (request.startBy !== null && deps.clock.now() >= request.startBy) {
+  if (request.state === "executing" && request.startBy !== null && deps.clock.now() >= request.startBy) {
     return refuse(
       "expired",
       "The approval expired while the bot was down.",

@@ -1,8 +1,9 @@
 // Changes one of the bot's own settings for a claimed request, if its old value is still the approved one.
 
+import type { RequestId } from "../../core/ids.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import { at, isJsonObject, type Json, mapAt, numberAt, textAt } from "../../core/json/json.ts";
-import type { Tx } from "../../core/ports/store.ts";
+import type { Job, Tx } from "../../core/ports/store.ts";
 import type { AuditEvent } from "../../core/records/audit.ts";
 import { isHalt } from "../../core/records/halt.ts";
 import type { PlannedSetting, SettingChange } from "../../core/records/plan.ts";
@@ -11,7 +12,6 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent, requestEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
-import { freezeJob } from "../emergencies/freezes.ts";
 import type { ChangeStep, CutShort, ExecutionDeps } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 import { entryOf, withEntry } from "./setting-entry.ts";
@@ -107,4 +107,14 @@ function policyLoaded(request: Request, { before, after }: SettingChange): Audit
 /** The audit record holds only a policy's digest. The approved plan holds the whole policy. */
 function recordedSetting(setting: PlannedSetting, value: Json): Json {
   return setting === "policy" ? (at(value, "digest") ?? value) : value;
+}
+
+/** The job only announces the end. The freeze's window decides when it is over. */
+function freezeJob(request: RequestId, freeze: { readonly name: string; readonly until: number }): Job {
+  return {
+    id: `freeze-over:${freeze.name}:${freeze.until}`,
+    kind: "freeze-over",
+    request,
+    dueAt: freeze.until,
+  };
 }

@@ -8,7 +8,7 @@ import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.t
 import { noSpans } from "../../core/ports/spans.ts";
 import { isHalt } from "../../core/records/halt.ts";
 import type { Goal } from "../../core/records/plan.ts";
-import type { Request } from "../../core/records/request.ts";
+import { awaitsMerge, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { clusterConfig, type Deps } from "../deps.ts";
@@ -62,7 +62,11 @@ async function verify(acting: ExecutionContext, verifying: Verifying): Promise<v
   const { request, holder, signal } = verifying;
   const late = new AbortController();
   const stop = AbortSignal.any([signal, late.signal]);
-  const timer = deps.clock.wait(request.plan.verifyWithinMs, stop).then(() => late.abort());
+  let timer: Promise<void> | undefined;
+  const startTimer = (): void => {
+    timer ??= deps.clock.wait(request.plan.verifyWithinMs, stop).then(() => late.abort());
+  };
+  if (!awaitsMerge(request)) startTimer();
   let isAnothers = false;
   const lost = (): void => {
     isAnothers = true;
@@ -73,7 +77,7 @@ async function verify(acting: ExecutionContext, verifying: Verifying): Promise<v
   let tookTooLong = false;
   let outcomes: readonly GoalOutcome[] = [];
   try {
-    outcomes = await watchGoals(acting, { request, holder, signal: stop });
+    outcomes = await watchGoals(acting, { request, signal: stop, startTimer });
     tookTooLong = late.signal.aborted && !signal.aborted;
   } finally {
     late.abort();
@@ -156,14 +160,14 @@ async function keepLeaseAlive(deps: Deps, request: Request, { holder, signal, lo
   }
 }
 
-async function watchGoals(acting: ExecutionContext, { request, signal }: Verifying): Promise<readonly GoalOutcome[]> {
+async function watchGoals(acting: ExecutionContext, watch: Omit<GoalWatch, "progress">): Promise<GoalOutcome[]> {
+  const { request } = watch;
   const report = progressReporter(acting.deps, request);
   const all: (Progress | null)[] = request.plan.goals.map(() => null);
   return Promise.all(
     request.plan.goals.map((goal, index) =>
       watchGoal(acting, goal, {
-        request,
-        signal,
+        ...watch,
         progress: (step) => {
           all[index] = step;
           report(sum(all));
@@ -177,13 +181,11 @@ interface GoalWatch {
   readonly request: Request;
   readonly signal: AbortSignal;
   readonly progress: (step: Progress) => void;
+  readonly startTimer: () => void;
 }
 
-async function watchGoal(
-  acting: ExecutionContext,
-  goal: Goal,
-  { request, signal, progress }: GoalWatch,
-): Promise<GoalOutcome> {
+async function watchGoal(acting: ExecutionContext, goal: Goal, how: GoalWatch): Promise<GoalOutcome> {
+  const { request, signal, progress, startTimer } = how;
   const { deps, clusters } = acting;
   if (goal.kind === "setting") {
     const outcome = settingGoal(goal, await deps.store.settings.get(goal.setting));
@@ -192,7 +194,10 @@ async function watchGoal(
   }
   if (goal.kind === "effect") return watchEffect(deps, request, goal, { signal, progress });
   if (goal.kind === "procedure") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
-  if (goal.kind === "commit") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
+  if (goal.kind === "commit") {
+    const watch = (one: Goal) => watchGoal(acting, one, how);
+    return goalWatcher(deps, goal.kind)(acting, { ...goal, watch, startTimer }, how).finally(startTimer);
+  }
   if (goal.kind === "canary") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
   if (goal.kind === "access") return goalWatcher(deps, goal.kind)(acting, goal, { request, signal });
   const cluster = clusters.get(goal.object.cluster);

@@ -3,6 +3,7 @@
 import { fieldManager, fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { RecentChange } from "../../core/ports/recent-changes.ts";
 import { formatRequester } from "../../core/records/agent.ts";
+import { changedAtOf } from "../../core/records/request.ts";
 import type { LookupLine, ReadRights } from "../../core/records/request-context.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -61,12 +62,10 @@ async function writersOf(
   const hidden = inIncidents.length === 0 ? null : await store.incidents.ofPrivate(inIncidents);
   return (change) => {
     if (!isOurs(change)) return change.by === null ? "an unknown writer" : visible(change.by);
-    const request = requests.find(({ id, execution, endedAt }) =>
+    const request = requests.find((one) =>
       change.request === null
-        ? execution !== null &&
-          change.at > execution.startedAt - aroundMs &&
-          change.at < (endedAt ?? change.at) + aroundMs
-        : change.request === id,
+        ? change.at > (changedAtOf(one) ?? Infinity) - aroundMs && change.at < (one.endedAt ?? change.at) + aroundMs
+        : change.request === one.id,
     );
     if (request === undefined || hidden?.has(request.id) === true) return "the bot";
     return `${visible(formatRequester(request.requester))} with ${request.id}`;

@@ -34,13 +34,14 @@ import { buttonRow } from "../../core/messages/notice.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { ApprovalStatus } from "../../core/ports/requests.ts";
 import { runbookChangeIn } from "../../core/records/plan.ts";
-import { activeVotes, isOver, type Request } from "../../core/records/request.ts";
+import { activeVotes, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
 import { undoButtons, verdictParts } from "./after-change.ts";
 import { stopButton } from "./canary-button.ts";
 import { incidentParts } from "./card-incident.ts";
 import { cardChangeParts, foldedRiskParts, sortRisks } from "./card-plan.ts";
+import { commitStepParts } from "./commit-steps.ts";
 import { contextOnCard, lookupParts, whyParts } from "./context.ts";
 import { drainStepParts } from "./drain-steps.ts";
 import { accessText, denialText, saysText, unusualStepParts } from "./outcome.ts";
@@ -88,6 +89,7 @@ function openParts(facts: CardFacts): readonly Part[] {
   const state: Part = { kind: "text", text: [...stateText(facts), ...spaced(calledText(request))] };
   return [
     ...(isWaiting ? [] : [state]),
+    ...commitStepParts(request),
     ...progressParts(request, facts.progress),
     ...verdictParts(request),
     ...(request.undoes === undefined ? [] : autoUndoParts(request)),
@@ -116,9 +118,10 @@ function finishedParts(facts: CardFacts): readonly Part[] {
   const { plan } = request;
   const isDenied = denialText(request) !== null;
   const votes = isDenied ? request.votes.filter(({ choice }) => choice === "approve") : request.votes;
-  const hasRun = request.execution !== null;
+  const hasRun = request.execution !== null && !isUnmerged(request);
   return [
     { kind: "text", text: stateText(facts) },
+    ...commitStepParts(request),
     ...verdictParts(request),
     ...autoUndoParts(request),
     ...whyParts(request, contextOnCard(request)),
@@ -234,7 +237,7 @@ function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Pa
     return [{ kind: "buttons", buttons: [stopButton(request.id)] }];
   if (request.state === "verifying") {
     const label = mayStillUndo(request) ? "Stop watching, no undo" : "Stop watching";
-    const stop: Button = { action: "cancel-request", label, value };
+    const stop: Button = { action: "cancel-request", label: isUnmerged(request) ? "Cancel" : label, value };
     return [
       { kind: "buttons", buttons: [...undoButtons(request, undoCommand), ...deletionButtons(request, progress), stop] },
     ];

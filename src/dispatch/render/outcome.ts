@@ -32,5 +32,7 @@ export function unusualStepParts(request: Request): readonly Piece[] {
   const { state, plan, execution } = request;
   const isPlain = ({ state, index, says }: StepRecord): boolean =>
     state === "written" && (plan.access !== undefined || plan.changes[index]?.kind === "object" || says === "");
+  // The commit's own steps say it all.
+  if (plan.changes.length === 1 && execution?.commit?.commit !== undefined) return [];
   return state === "done" && execution?.steps.every(isPlain) === true ? [] : stepParts(request);
 }

@@ -9,7 +9,7 @@ import { message, person } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
-import { isApprovedWithRun, isOver, type Request } from "../../core/records/request.ts";
+import { isApprovedWithRun, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import type { Deps } from "../deps.ts";
 import { commandText } from "../parse/command-text.ts";
@@ -89,6 +89,7 @@ export function undoCommandOf(deps: Pick<Deps, "verbs">, request: Request): stri
   // Neither the undo of an automatic undo is offered, nor one that has run.
   const state = request.autoUndo?.state;
   if (undo.kind === "none" || request.undoes !== undefined || state === "requested" || state === "undone") return null;
+  if (request.execution !== null && isUnmerged(request)) return null;
   const action = deps.verbs.get(undo.invocation.verb);
   return action === undefined ? null : `${commandText(action, undo.invocation.args)} --dry-run`;
 }

@@ -21,6 +21,12 @@ export function syncOf({ goals }: Pick<Plan, "goals">): StartedSync | null {
   return null;
 }
 
+/** The sync of its plan, or else the last one that the bot started for its commit. */
+export function startedSyncOf({ id, plan, execution }: Request): StartedSync | null {
+  const last = execution?.commit?.syncs?.at(-1);
+  return syncOf(plan) ?? (last === undefined ? null : { object: last.app, token: id });
+}
+
 export const stopPrefix = "stop-";
 
 /** The cluster sees this in place of the request's id. */
@@ -28,7 +34,7 @@ export const stopClaim = (id: RequestId): string => `${stopPrefix}${id}`;
 
 /** In the transaction of each step of a request, so that no crash comes between the end and the job. */
 export async function stopSyncLater(tx: Tx, request: Request, now: number): Promise<void> {
-  const { id, state, plan, execution } = request;
-  if (!isOver(request) || state === "done" || !execution?.steps.length || syncOf(plan) === null) return;
+  const { id, state, execution } = request;
+  if (!isOver(request) || state === "done" || !execution?.steps.length || startedSyncOf(request) === null) return;
   await tx.jobs.put({ id: `stop-sync:${id}`, kind: "stop-sync", request: id, dueAt: now });
 }

@@ -16,7 +16,7 @@ import type { Deps } from "../deps.ts";
 import { clustersAs, writeDeadlineMs } from "../execute/context.ts";
 import { fence } from "../execute/unknown-outcome.ts";
 import { hasIntent, recordDelay, recordEnd, recordIntent, type Stopping } from "./record.ts";
-import { stopClaim, syncOf } from "./started.ts";
+import { startedSyncOf, stopClaim } from "./started.ts";
 
 const pollMs = 3_000;
 const recheckMs = 15_000;
@@ -29,7 +29,7 @@ const maxAttempts = 5;
 /** It comes again until a read shows that the sync is over. Doing it twice stops it once. */
 export async function stopSync(deps: Deps, job: Job): Promise<undefined | { readonly againAt: number }> {
   const request = await deps.store.requests.get(job.request);
-  const sync = request && syncOf(request.plan);
+  const sync = request && startedSyncOf(request);
   if (request === null || sync === null) return undefined;
   const stopping = { request, ...sync };
   const result = await tryToStop(deps, stopping);
@@ -71,7 +71,8 @@ async function tryToStop(deps: Deps, stopping: Stopping): Promise<"over" | "stop
 }
 
 const mayLandLate = ({ execution }: Request): boolean =>
-  execution?.steps.some(({ state }) => state === "intended" || state === "unknown") === true;
+  execution?.steps.some(({ state }) => state === "intended" || state === "unknown") === true ||
+  execution?.commit?.syncs?.at(-1)?.isAnswered === false;
 
 const callOf = (object: ObjectRef, body: JsonObject): Call => ({
   method: "PATCH",
@@ -88,5 +89,6 @@ async function clusterAs(deps: Deps, request: Request, { cluster }: ObjectRef): 
   const person = stored ?? (await requesterOf(deps, request));
   if (isRefusal(person)) return person;
   const another = stored === undefined ? checkSamePerson(request.requester, person) : null;
-  return another ?? clusterOf(clustersAs(deps.clusters, person, request.plan.verb), cluster);
+  const verb = request.execution?.commit === undefined ? request.plan.verb : "sync";
+  return another ?? clusterOf(clustersAs(deps.clusters, person, verb), cluster);
 }

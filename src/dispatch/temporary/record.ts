@@ -85,6 +85,7 @@ export async function storeTemporaryChange(
 const writes: Readonly<Record<StepRecord["state"], TemporaryChange["write"]>> = {
   "not-started": "none",
   refused: "none",
+  proposed: "none",
   intended: "unsure",
   unknown: "unsure",
   written: "made",

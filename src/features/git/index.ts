@@ -3,6 +3,7 @@
 import type { PlanRoute } from "../../core/ports/plan-route.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { checkOwnRight } from "./plan/own-right.ts";
+import { closeLater, closePullRequest } from "./run/close.ts";
 
 export const gitFeature: Feature = {
   name: "git",
@@ -13,4 +14,8 @@ export const gitFeature: Feature = {
     return () => ({ planRoute });
   },
   checkStart: checkOwnRight,
+  changes: { commit: async (...step) => (await import("./run/commit.ts")).makeCommit(...step) },
+  goals: { commit: async (...goal) => (await import("./run/follow.ts")).followCommit(...goal) },
+  onRecorded: closeLater,
+  jobs: { "close-pull-request": closePullRequest },
 };

@@ -51,7 +51,7 @@ async function callOffStep({ handling }: StepContext, id: RequestId, says: strin
 
 async function afterRequest(at: StepContext, request: Request): Promise<StepMove> {
   const { id, plan, state, execution } = request;
-  const writes = (execution?.steps ?? []).filter((one) => one.state !== "refused" && one.state !== "not-started");
+  const writes = (execution?.steps ?? []).filter((one) => !["refused", "not-started", "proposed"].includes(one.state));
   if (writes.length === 0 && isWorthAnotherTry(at, request))
     return { kind: "wait", until: at.now, turn: { request: undefined } };
   const undo = plan.undo.kind === "command" && !plan.sensitive ? plan.undo.invocation : null;

@@ -36,14 +36,14 @@ export const isOutOfRetries = (release: JsonObject): boolean =>
   isTrue(release, "Stalled") && textAt(conditionOf(release, "Stalled"), "reason") === "RetriesExceeded";
 
 /** Ready is False for these too, but the controller has attempted nothing and comes back by itself. */
-function isWaiting(ready: Json | undefined): boolean {
+export function isWaiting(ready: Json | undefined): boolean {
   const reason = textAt(ready, "reason");
   if (reason === "ArtifactFailed") return /retrying in/i.test(textAt(ready, "message"));
   return ["DependencyNotReady", "SourceNotReady", "HealthCheckCanceled"].includes(reason);
 }
 
 /** A Helm action has failed, and the release has retries left. */
-const isRetrying = (app: JsonObject): boolean =>
+export const isRetrying = (app: JsonObject): boolean =>
   app.kind === "HelmRelease" &&
   isTrue(app, "Reconciling") &&
   !isTrue(app, "Stalled") &&

@@ -2,8 +2,8 @@
 // A patch skips the checks of Argo CD's own server, so they are repeated here.
 
 import { draft } from "../../../changes/drafts/change.ts";
-import { type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
-import { exactName, fullName, requestAnnotation } from "../../../core/kube/kube.ts";
+import { listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { exactName, fullName } from "../../../core/kube/kube.ts";
 import type { Draft, Invocation, Undo } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { formatDuration, hourMs } from "../../../core/time/duration.ts";
@@ -17,6 +17,7 @@ import {
   syncedRevisions,
 } from "../../../kubernetes/gitops/argo-history.ts";
 import { deployedBy, formatAppDestination } from "../../../kubernetes/gitops/deployed.ts";
+import { operationOf } from "../../../kubernetes/gitops/sync-operation.ts";
 import { argoSync } from "../../../kubernetes/judges/gitops.ts";
 import {
   type App,
@@ -130,22 +131,6 @@ function asRollbacks(app: App): readonly Invocation[] {
     args: { target },
   }));
 }
-
-function operationOf(app: JsonObject, revisions: readonly string[], by: { token: string; userId: string }): JsonObject {
-  const { syncOptions, retry } = mapAt(app, "spec", "syncPolicy");
-  return {
-    initiatedBy: { username: `countersign:${by.userId}` },
-    info: [{ name: requestAnnotation, value: by.token }],
-    sync: {
-      ...(hasSeveralSources(app) ? { revisions } : { revision: revisions.join() }),
-      ...(syncOptions === undefined ? {} : { syncOptions }),
-    },
-    ...(retry === undefined ? {} : { retry: withoutRefresh(mapAt(retry)) }),
-  };
-}
-
-/** With `refresh`, a retry would deploy a newer commit than the approved one. */
-const withoutRefresh = ({ refresh: _, ...retry }: JsonObject): JsonObject => retry;
 
 function comparedRevisions({ object, ref }: App): readonly string[] | Refusal {
   const compared = mapAt(object, "status", "sync");

@@ -12,7 +12,7 @@ import type { AuditCode, AuditRecord } from "../../../core/records/audit.ts";
 import type { Incident, TimelineEntry } from "../../../core/records/incident.ts";
 import { serviceText } from "../../../core/records/incident.ts";
 import { changedObjects } from "../../../core/records/plan.ts";
-import type { Request } from "../../../core/records/request.ts";
+import { isUnmerged, type Request } from "../../../core/records/request.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
 import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
@@ -66,7 +66,7 @@ export async function noteRequestInIncident(
 /** Somebody may change the service from another channel, without knowing of the incident. */
 async function noteOutsideChange(deps: Deps, tx: Tx, request: Request, records: readonly AuditRecord[]): Promise<void> {
   const ended = records.find(({ code }) => code === "execution.ended");
-  if (ended === undefined) return;
+  if (ended === undefined || isUnmerged(request)) return;
   const changed = changedObjects(request.plan.changes).map((object) => serviceText(object));
   const text = redact(
     `${request.plan.title} ${stateOf(request)}. ${formatRequester(request.requester)} requested it in another channel (${request.id}).`,

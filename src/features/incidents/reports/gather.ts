@@ -5,7 +5,13 @@ import { formatRequester } from "../../../core/records/agent.ts";
 import { type Incident, serviceText, type TimelineEntry } from "../../../core/records/incident.ts";
 import type { Plot } from "../../../core/records/incident-report.ts";
 import { changedObjects, changesOnlySettings, effectChanges } from "../../../core/records/plan.ts";
-import { activeBreakGlassUse, activeVotes, isApprovedWithRun, type Request } from "../../../core/records/request.ts";
+import {
+  activeBreakGlassUse,
+  activeVotes,
+  changedAtOf,
+  isApprovedWithRun,
+  type Request,
+} from "../../../core/records/request.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
@@ -96,7 +102,9 @@ function changeOf(request: Request, { service, drill }: Incident): Pick<Reported
   if (plan.access !== undefined || isSilence || changesOnlySettings(plan)) return {};
   const changed = changedObjects(plan.changes).map((object) => serviceText(object));
   const isOfService = service !== null && changed.includes(serviceText(service));
-  return { change: { title: plan.title, verb: plan.verb, at: execution.startedAt, isOfService } };
+  return {
+    change: { title: plan.title, verb: plan.verb, at: changedAtOf(request) ?? execution.startedAt, isOfService },
+  };
 }
 
 /** The plot of the whole incident; null where no metric can be read. */

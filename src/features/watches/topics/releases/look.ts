@@ -2,7 +2,7 @@
 import { type JsonObject, mapAt } from "../../../../core/json/json.ts";
 import { fullName, type KubeObject, type Locator } from "../../../../core/kube/kube.ts";
 import type { ChangedObject, RecentChange } from "../../../../core/ports/recent-changes.ts";
-import type { Request } from "../../../../core/records/request.ts";
+import { changedAtOf, type Request } from "../../../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../../../core/refusal.ts";
 import type { Deps } from "../../../../dispatch/deps.ts";
 import { mayRead } from "../../../../dispatch/names/may-read.ts";
@@ -86,8 +86,7 @@ const aroundMs = 2_000;
 export async function requestsAt({ deps }: Look, object: Locator, at: number): Promise<readonly Request[]> {
   const requests = await deps.store.requests.list({ object: fullName(object), limit: 20 });
   return requests.filter(
-    ({ execution, endedAt }) =>
-      execution !== null && at > execution.startedAt - aroundMs && at < (endedAt ?? at) + aroundMs,
+    (one) => at > (changedAtOf(one) ?? Infinity) - aroundMs && at < (one.endedAt ?? at) + aroundMs,
   );
 }
 

@@ -1,0 +1,21 @@
+// Audit events of the pull request that carries a request's commit.
+import type { EventKind } from "./event-kind.ts";
+import { ofRequest, text } from "./event-kind.ts";
+
+const pullRequestEvent = (code: `pull-request.${"opened" | "merged" | "closing" | "closed"}`, says: string) =>
+  ({
+    details: { object: text("The repository."), says: text("What happened.") },
+    required: ["object", "says"],
+    failure: "write.failed",
+    success: ofRequest({ code, details: { object: "Git repository acme/deploy", says } }),
+  }) as const;
+
+export const pullRequestEvents = {
+  "pull-request.opened": pullRequestEvent("pull-request.opened", "Pull request #7 into main is open."),
+  "pull-request.merged": pullRequestEvent(
+    "pull-request.merged",
+    "The bot merged pull request #7 into main as 4f2a9c1.",
+  ),
+  "pull-request.closing": pullRequestEvent("pull-request.closing", "The bot closes pull request #7."),
+  "pull-request.closed": pullRequestEvent("pull-request.closed", "Pull request #7 is closed without a merge."),
+} as const satisfies Record<string, EventKind>;

@@ -1,0 +1,35 @@
+// Types for how far a request's commit has come on its way to the pods.
+
+import type { JsonObject } from "../json/json.ts";
+import type { ObjectRef } from "../kube/kube.ts";
+
+export interface LinkedCommit {
+  readonly id: string;
+  readonly url: string;
+}
+
+/** An Argo CD sync by the bot. It is stored before it is sent. */
+export interface AppSync {
+  readonly app: ObjectRef;
+  readonly operation: JsonObject;
+  /** A digest of the app's last operation before it. While that is still the last one, this one has not landed. */
+  readonly after: string;
+  readonly isAnswered: boolean;
+}
+
+export interface CommitProgress {
+  /** The head for which the plan was last made, before a commit or a merge. */
+  readonly parent?: string;
+  /** When a call went to the host whose outcome is not known yet. */
+  readonly sentAt?: number | null;
+  readonly commit?: LinkedCommit;
+  readonly pullRequest?: { readonly number: number; readonly url: string; readonly mergeBy: number };
+  /** The commit in the branch that the apps follow. `isExact`: the bot made it on `parent`. */
+  readonly landed?: LinkedCommit & { readonly at: number; readonly isExact: boolean };
+  /** The full names of the apps and sources that were asked to refresh. */
+  readonly refreshed?: readonly string[];
+  readonly syncs?: readonly AppSync[];
+  readonly isSynced?: true;
+  /** Of the pull request and its branch, after the request has ended. */
+  readonly cleanUp?: "begun" | "done";
+}

@@ -1,0 +1,35 @@
+// Renders how far a request's commit has come: committed, merged, synced, rolled out and healthy.
+
+import type { Part, Step, Text } from "../../core/messages/message.ts";
+import type { LinkedCommit } from "../../core/records/commit-progress.ts";
+import { isOver, type Request } from "../../core/records/request.ts";
+
+const linkTo = ({ id, url }: LinkedCommit): Text => [{ kind: "link", url, text: id.slice(0, 7) }];
+
+export function commitStepParts(request: Request): readonly Part[] {
+  const { commit, pullRequest, landed, isSynced, cleanUp, sentAt } = request.execution?.commit ?? {};
+  if (commit === undefined) return [];
+  const statusOf = (isDone: boolean, isBegun: boolean): Step["status"] => {
+    if (isDone) return "done";
+    if (isOver(request)) return isBegun && request.state === "failed" ? "failed" : "skipped";
+    return isBegun ? "running" : "pending";
+  };
+  const steps: Step[] = [{ label: "Committed", status: "done", detail: linkTo(commit) }];
+  if (pullRequest !== undefined) {
+    const link = { kind: "link", url: pullRequest.url, text: `pull request #${pullRequest.number}` } as const;
+    const closing = cleanUp === "done" ? " is closed" : " is being closed";
+    const unmerged = typeof sentAt === "number" ? " is being merged" : isOver(request) ? closing : " is open";
+    const detail = [link, ...(landed === undefined ? [unmerged] : [" as ", ...linkTo(landed)])];
+    steps.push({
+      label: landed === undefined ? "Merge" : "Merged",
+      status: statusOf(landed !== undefined, true),
+      detail,
+    });
+  }
+  const isDone = request.state === "done";
+  steps.push(
+    { label: isSynced ? "Synced" : "Sync", status: statusOf(isSynced === true, landed !== undefined) },
+    { label: isDone ? "Rolled out and healthy" : "Rollout", status: statusOf(isDone, isSynced === true) },
+  );
+  return [{ kind: "steps", title: "From Git to the pods", steps }];
+}

@@ -1,0 +1,85 @@
+// Reads from the status of an Argo CD or Flux app whether it has synced a commit.
+
+import { isDeepStrictEqual } from "node:util";
+import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { conditionOf } from "../../../kubernetes/cert-manager.ts";
+import { appRow, isSyncing, safeLine } from "../../../kubernetes/gitops/app.ts";
+import { revisionOf, sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
+import { carriesToken } from "../../../kubernetes/gitops/operation.ts";
+import { isRetrying, isWaiting } from "../../../kubernetes/judges/flux.ts";
+
+export interface AppState {
+  /** `behind`: it does not have the commit, and no sync runs. */
+  readonly kind: "synced" | "syncing" | "behind" | "failed";
+  /** The controller's words. */
+  readonly why: string;
+}
+
+/** Whether a revision of the repository is the commit, or comes after it. */
+export type Contains = (revision: string) => Promise<boolean>;
+
+interface ArgoFacts {
+  /** For each source, whether it follows the commit's branch. None does where the commit changed the Application itself. */
+  readonly follows: readonly boolean[];
+  readonly contains: Contains;
+  readonly token: string;
+}
+
+export async function argoState(app: JsonObject, { follows, contains, token }: ArgoFacts): Promise<AppState> {
+  const hasCommit = async (holder: Json | undefined): Promise<boolean> => {
+    if (!follows.includes(true)) return isDeepStrictEqual(sourcesOf(holder), sourcesOf(app.spec));
+    const revisions = revisionOf(holder).split(",");
+    for (const [index, isOwn] of follows.entries())
+      if (isOwn && !(await contains(revisions[index] ?? ""))) return false;
+    return true;
+  };
+  const last = mapAt(app, "status", "operationState");
+  const why = safeLine(textAt(last, "message"));
+  if (isSyncing(app)) return { kind: "syncing", why };
+  const isOwn = carriesToken(last.operation, token);
+  const isFailed = last.phase === "Failed" || last.phase === "Error";
+  if (isFailed && (isOwn || (await hasCommit(last.syncResult)) || (await hasCommit(at(last, "operation", "sync")))))
+    return { kind: "failed", why };
+  // An app stays out of sync while it has objects to prune. Its history has only the full syncs that succeeded.
+  const compared = mapAt(app, "status", "sync");
+  const isSynced =
+    (isOwn && last.phase === "Succeeded") ||
+    (await hasCommit(listAt(app, "status", "history").at(-1))) ||
+    (compared.status === "Synced" && (!follows.includes(true) || (await hasCommit(compared))));
+  return isSynced ? { kind: "synced", why: "" } : { kind: "behind", why: hindranceOf(app) };
+}
+
+interface FluxFacts {
+  /** Its GitRepository, if that follows the commit's branch. */
+  readonly source: JsonObject | null;
+  /** The commit changed the app's own spec, and its parent has applied that. */
+  readonly isChanged: boolean;
+  readonly contains: Contains;
+}
+
+export async function fluxState(app: JsonObject, { source, isChanged, contains }: FluxFacts): Promise<AppState> {
+  const [status, ready] = [mapAt(app, "status"), conditionOf(app, "Ready")];
+  const attempted = commitOf(textAt(status, "lastAttemptedRevision"));
+  const isCurrent =
+    (at(ready, "observedGeneration") ?? status.observedGeneration) === at(app, "metadata", "generation");
+  const hasTried = isChanged ? isCurrent : source !== null && (await contains(attempted));
+  const { state, why } = appRow(app);
+  if (hasTried && state === "failing" && !isWaiting(ready) && !isRetrying(app)) return { kind: "failed", why };
+  // A chart's version names its commit only with `reconcileStrategy: Revision`.
+  const fetched = attempted || commitOf(textAt(source, "status", "artifact", "revision"));
+  const isSynced =
+    app.kind === "Kustomization" && source !== null
+      ? await contains(commitOf(textAt(status, "lastAppliedRevision")))
+      : state === "in sync" && (source === null || isChanged || (await contains(fetched)));
+  if (isSynced) return { kind: "synced", why: "" };
+  return { kind: state === "syncing" ? "syncing" : "behind", why: hindranceOf(app) };
+}
+
+/** From `main@sha1:COMMIT`, the older `main/COMMIT`, or a chart's `1.2.3+COMMIT.2` with twelve digits. */
+const commitOf = (revision: string): string =>
+  /[:/]([0-9a-f]{40,64})$/.exec(revision)?.[1] ?? /\+([0-9a-f]{12})(?:\.\d+)?$/.exec(revision)?.[1] ?? "";
+
+function hindranceOf(app: JsonObject): string {
+  const { state, why } = appRow(app);
+  return state === "suspended" ? "It is suspended." : state === "failing" ? why : "";
+}

@@ -1,0 +1,40 @@
+// Checks that a commit is still what was approved, and builds its files.
+
+import { createHash } from "node:crypto";
+import type { NewCommit } from "../../../core/ports/git.ts";
+import { applySplices, commitIn } from "../../../core/records/git.ts";
+import type { Plan } from "../../../core/records/plan.ts";
+import type { Request } from "../../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { planAgain } from "../../../dispatch/execute/context.ts";
+import type { ExecutionContext } from "../../../dispatch/handling.ts";
+import { formatRequestAgainHint } from "../../../dispatch/parse/command-text.ts";
+import type { Run } from "./run.ts";
+
+export const hashOf = (content: string | Uint8Array): string => createHash("sha256").update(content).digest("hex");
+
+/** Plans again, and gives the head of the branch for which the plan has the approved digest. */
+export async function approvedHead(
+  acting: ExecutionContext,
+  request: Request,
+): Promise<{ readonly head: string; readonly plan: Plan } | Refusal> {
+  const plan = await planAgain(acting, request);
+  if (isRefusal(plan)) return plan;
+  const head = commitIn(plan.changes)?.base;
+  if (plan.digest === request.plan.digest && head !== undefined) return { head, plan };
+  const says = "The files, or what they would deploy, changed after the approval.";
+  return refuse("plan-drifted", says, formatRequestAgainHint(acting.deps.verbs, request));
+}
+
+export async function approvedFiles({ change, repository }: Run, head: string): Promise<NewCommit["files"] | Refusal> {
+  const files: NewCommit["files"][number][] = [];
+  for (const { path, splices, ...hashes } of change.files) {
+    const before = await repository.readFile(head, path);
+    if (isRefusal(before)) return before;
+    const after = applySplices(before ?? "", splices);
+    if (before === null || hashOf(before) !== hashes.before || hashOf(after) !== hashes.after)
+      return refuse("plan-drifted", `${path} is not what was approved.`, "Request the change again.");
+    files.push({ path, before, after });
+  }
+  return files;
+}

@@ -1,0 +1,81 @@
+// The job that closes the pull request of a request that has ended, and tells people if it can't, or comes too late.
+
+import { message, person } from "../../../core/messages/message.ts";
+import type { Job, Tx } from "../../../core/ports/store.ts";
+import { commitIn } from "../../../core/records/git.ts";
+import { isApprovedWithRun, isOver, type Request } from "../../../core/records/request.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { hourMs, minuteMs } from "../../../core/time/duration.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import type { CommandDeps } from "../../../dispatch/handling.ts";
+import { lockKeys } from "../../../dispatch/plan/lock-keys.ts";
+import { cardKey } from "../../../dispatch/request/messages.ts";
+import { cleanUp } from "./clean-up.ts";
+import { freeBranch } from "./merge.ts";
+import { type MergedPullRequest, mergedOf } from "./merged.ts";
+import { record } from "./record.ts";
+import { branchOf, progressOf, type Run, runOf, storedRequest, subjectOf } from "./run.ts";
+
+const pollMs = 1_000;
+/** After this long, the requester is told that the pull request is still open. */
+const expectedWithinMs = 2 * minuteMs;
+
+/** In the transaction that ends a request, after its locks were freed. A merge that may still land keeps the branch locked. */
+export async function closeLater({ clock }: Deps, tx: Tx, request: Request): Promise<void> {
+  const change = commitIn(request.plan.changes);
+  const { parent, pullRequest, sentAt, ...progress } = progressOf(request);
+  if (!isOver(request) || change?.delivery !== "pullRequest" || parent === undefined || progress.cleanUp) return;
+  const { id } = request;
+  if (pullRequest !== undefined && typeof sentAt === "number") await tx.locks.take(lockKeys(request.plan), id);
+  await tx.jobs.put({ id: `close-pull-request:${id}`, kind: "close-pull-request", request: id, dueAt: clock.now() });
+}
+
+/** It comes again until the host shows the pull request as closed or merged, and the branch is gone. */
+export async function closePullRequest(
+  { deps }: CommandDeps,
+  job: Job,
+): Promise<undefined | { readonly againAt: number }> {
+  const request = await deps.store.requests.get(job.request);
+  if (request === null || progressOf(request).cleanUp === "done") return undefined;
+  const subject = subjectOf(deps, request);
+  const run = runOf(subject);
+  const result = isRefusal(run) ? run : await cleanUp(run, request, (pull) => recordLateMerge(run, pull));
+  if (result === "done") return undefined;
+  const isFree = await freeBranch(subject);
+  const now = deps.clock.now();
+  if (result === "again" || !isFree) return { againAt: now + pollMs };
+  const ageMs = now - (request.endedAt ?? 0);
+  if (ageMs >= expectedWithinMs && progressOf(request).landed === undefined) {
+    const says = `The pull request from ${branchOf(request)} may still be open. Close it, and do not merge it. ${result.message}`;
+    await deps.store.transact((tx) => notify(tx, request, "delayed", says));
+    deps.nudge();
+  }
+  return { againAt: now + Math.min(hourMs, Math.max(pollMs, ageMs / 2)) };
+}
+
+async function recordLateMerge(run: Run, pull: MergedPullRequest): Promise<void> {
+  const request = await storedRequest(run);
+  const merged = mergedOf(run, request, pull);
+  if (request.says.includes(merged.says)) return;
+  const news = `${merged.says} It was too late to close it, and the bot does not follow the change.`;
+  await record(run, {
+    ...merged.entry,
+    says: `${request.says.replace(/\.?$/, ".")} ${news}`,
+    also: (tx, next) => notify(tx, next, "merged", news),
+  });
+}
+
+/** Once for each key, in the card's thread. A step of a runbook has no card. */
+async function notify(tx: Tx, request: Request, key: string, says: string): Promise<null> {
+  await tx.outbox.put({
+    key: `pull-request:${request.id}:${key}`,
+    living: false,
+    to: isApprovedWithRun(request)
+      ? { channelId: request.askedIn.channelId, thread: null }
+      : { channelId: request.card.channelId, thread: { key: cardKey(request) } },
+    message: message(says, [{ kind: "text", icon: "warn", text: [person(request.requester.userId), " ", says] }]),
+    request: request.id,
+    lane: "story",
+  });
+  return null;
+}

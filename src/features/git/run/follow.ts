@@ -1,0 +1,40 @@
+// Follows a commit to the pods: merged, synced, rolled out. It goes on from the stored request, also after a crash.
+
+import type { GoalOutcome } from "../../../core/ports/clusters.ts";
+import { awaitsMerge } from "../../../core/records/request.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import type { FeatureGoals, GoalWatcher } from "../../../dispatch/feature.ts";
+import { awaitMerge } from "./await-merge.ts";
+import { awaitSync } from "./await-sync.ts";
+import { formatDifference } from "./live-values.ts";
+import { progressOf, runOf, shortId, storedRequest, subjectOf } from "./run.ts";
+
+export const followCommit: GoalWatcher<FeatureGoals["commit"]> = async (acting, goal, { request, signal }) => {
+  const run = runOf(subjectOf(acting.deps, request));
+  if (isRefusal(run)) return { kind: awaitsMerge(request) ? "failed" : "aborted", says: run.message };
+  const failure = await awaitMerge(acting, run, signal);
+  if (failure !== null) return { kind: "failed", says: failure };
+  const merged = await storedRequest(run);
+  const step = merged.execution?.steps.find(({ index }) => index === run.index);
+  if (step?.state === "changed") return { kind: "failed", says: step.says };
+  if (signal.aborted) return { kind: "aborted", says: merged.says };
+  goal.startTimer();
+  if (awaitsMerge(request) && merged.afterChange !== undefined) acting.checks.start(merged, signal);
+  const unsynced = await awaitSync(acting, run, signal);
+  if (unsynced !== null) return unsynced;
+  const outcome = together(await Promise.all(goal.afterwards.map(goal.watch)));
+  if (outcome.kind !== "reached") return outcome;
+  // The rollout that has ended may be that of somebody's later change.
+  const difference = await formatDifference(acting, request);
+  if (difference !== null) return { kind: "aborted", says: difference };
+  const synced = `Commit ${shortId(progressOf(merged).landed?.id ?? "")} is synced`;
+  // That is the goal where Kubernetes replaces no pod, as in a paused rollout.
+  if (goal.afterwards.every(({ kind }) => kind === "present"))
+    return { kind: "aborted", says: `${synced}, but no rollout brings it to the pods.` };
+  return { kind: "reached", says: `${synced}: ${outcome.says}` };
+};
+
+function together(outcomes: readonly GoalOutcome[]): GoalOutcome {
+  const kind = (["failed", "aborted"] as const).find((bad) => outcomes.some((one) => one.kind === bad)) ?? "reached";
+  return { kind, says: outcomes.flatMap((one) => (one.kind === kind ? [one.says] : [])).join(" ") };
+}

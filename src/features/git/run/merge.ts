@@ -1,0 +1,106 @@
+// Merges the bot's pull request under the branch's lock, after approvals, policy, freezes, halts and the digest are checked again.
+
+import type { PullRequest } from "../../../core/ports/git.ts";
+import { isOver } from "../../../core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { refreshIdentities } from "../../../dispatch/decide/refresh-identities.ts";
+import { checkSamePolicy } from "../../../dispatch/decide/same-policy.ts";
+import { actAs } from "../../../dispatch/execute/context.ts";
+import { checkStillAllowed } from "../../../dispatch/execute/recover.ts";
+import type { ExecutionContext } from "../../../dispatch/handling.ts";
+import { lockKeys } from "../../../dispatch/plan/lock-keys.ts";
+import { approvedHead } from "./approved.ts";
+import { mergedOf } from "./merged.ts";
+import { isLost, record } from "./record.ts";
+import { progressOf, type Run, type Subject, shortId, storedRequest } from "./run.ts";
+import { type HostCall, isUnsettled, sendToHost } from "./send.ts";
+
+export type MergeAnswer =
+  | { readonly kind: "done" }
+  /** The host did not merge it, or did not say so. */
+  | { readonly kind: "not-merged"; readonly says: string }
+  /** The bot's own checks refused. */
+  | { readonly kind: "denied"; readonly refusal: Refusal };
+
+/** The caller frees the lock. */
+export async function merge(acting: ExecutionContext, run: Run, pull: PullRequest): Promise<MergeAnswer> {
+  const call = (await lockBranch(run)) ?? (await prepareMerge(acting, run, pull));
+  if (isRefusal(call)) return { kind: "denied", refusal: call };
+  const answer = await sendToHost(run, call);
+  if (answer.kind === "refused") return { kind: "not-merged", says: answer.refusal.message };
+  if (answer.kind !== "done") return { kind: "not-merged", says: answer.says };
+  const { entry, says } = mergedOf(run, await storedRequest(run), { ...pull, mergedAs: answer.value });
+  return isRefusal(await record(run, { ...entry, says: "" })) ? { kind: "not-merged", says } : { kind: "done" };
+}
+
+async function prepareMerge(
+  before: ExecutionContext,
+  run: Run,
+  pull: PullRequest,
+): Promise<HostCall<string> | Refusal> {
+  const { deps, repository, change } = run;
+  const request = await storedRequest(run);
+  refreshIdentities(deps, request);
+  const acting = await actAs(before, request);
+  if (isRefusal(acting)) return acting;
+  const approved = await approvedHead(acting, request);
+  if (isRefusal(approved)) return approved;
+  const { requester } = acting;
+  const afterChange = isRefusal(requester) ? null : await acting.checks.noteBefore(request, approved.plan, requester);
+  const { since } = deps.policyFile.inForce();
+  const refusal = (await checkStillAllowed(deps, request)) ?? (await checkBranches(run, pull, approved.head));
+  if (refusal !== null) return refusal;
+  return {
+    says: `Merge pull request #${pull.number} at ${pull.head} into ${change.branch}, on ${shortId(approved.head)}.`,
+    entry: {
+      progress: { parent: approved.head },
+      // The pods may be others than when the pull request was opened.
+      ...(afterChange !== null && request.plan.changes.length === 1 && { afterChange }),
+      also: (tx) => checkSamePolicy(since, tx),
+    },
+    send: (deadlineMs) => repository.merge(pull.number, pull.head, deadlineMs),
+  };
+}
+
+/** A host binds only the pull request's head. So the rest is read last, after the slow checks. */
+async function checkBranches({ repository, change }: Run, pull: PullRequest, planned: string): Promise<Refusal | null> {
+  const added = await repository.commitsBetween(planned, pull.head);
+  if (isRefusal(added)) return added;
+  if (added.commits.length !== 1)
+    return refuse(
+      "plan-drifted",
+      `The pull request adds other commits than the bot's to ${change.branch}.`,
+      "Request the change again.",
+    );
+  const [now, head] = await Promise.all([repository.pullRequest(pull.number), repository.head(change.branch)]);
+  if (isRefusal(now)) return now;
+  if (isRefusal(head)) return head;
+  const isSame = head?.commit === planned && now.state === "open" && now.base === pull.base && now.blockedBy === null;
+  return isSame ? null : refuse("busy", "The branch or the pull request changed just now.", "The bot checks it again.");
+}
+
+/** The same locks that a commit takes, so nothing of the bot's reaches the branch between the checks and the merge. */
+async function lockBranch(run: Run): Promise<Refusal | null> {
+  const locked = await record(run, {
+    async also(tx, { id, plan }) {
+      const other = await tx.locks.take(lockKeys(plan), id);
+      return other === null
+        ? null
+        : refuse("busy", "Another request is changing the same branch or workload.", "The bot waits for it.");
+    },
+  });
+  if (!isRefusal(locked)) return null;
+  return isLost(locked) ? { ...locked, code: "busy" } : locked;
+}
+
+/** Keeps the lock while a merge may still land, and then returns false. Once the request has ended, the lock is its job's. */
+export function freeBranch(run: Subject): Promise<boolean> {
+  return run.deps.store.transact(async (tx) => {
+    const request = await tx.requests.get(run.id);
+    const isOwn =
+      request !== null && (run.holder === null || (!isOver(request) && request.execution?.fence === run.holder.fence));
+    if (!isOwn || isUnsettled(run, progressOf(request))) return false;
+    await tx.locks.free(run.id);
+    return true;
+  });
+}

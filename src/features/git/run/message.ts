@@ -1,0 +1,55 @@
+// Words a commit and its pull request, so that people's text in them triggers nothing on the host or in CI.
+
+import type { RequestId } from "../../../core/ids.ts";
+import { formatRequester } from "../../../core/records/agent.ts";
+import { activeBreakGlassUse, activeVotes, type Request } from "../../../core/records/request.ts";
+import { oneLine } from "../../../core/text/one-line.ts";
+import { visible } from "../../../core/text/visible.ts";
+
+export interface CommitText {
+  readonly title: string;
+  readonly message: string;
+  /** For the pull request, in Markdown. */
+  readonly body: string;
+}
+
+export const trailerOf = (id: RequestId): string => `Countersign-Request: ${id}`;
+
+/** All that a request of a private incident gives away. */
+export const privateTextOf = ({ id }: Pick<Request, "id">): CommitText =>
+  textOf(`Countersign request ${id}`, [trailerOf(id)]);
+
+export function commitTextOf(request: Request): CommitText {
+  const { id, plan, reason, requester } = request;
+  const approvers = activeVotes(request).filter(({ choice }) => choice === "approve");
+  const glass = activeBreakGlassUse(request);
+  const trailers = [
+    `Requested-by: ${inert(formatRequester(requester), 100)}`,
+    ...approvers.map(({ voter }) => `Approved-by: ${inert(voter.name, 100)}`),
+    ...(glass === null ? [] : [`Break-glass-by: ${inert(glass.by.name, 100)}`]),
+    trailerOf(id),
+  ];
+  return textOf(inert(plan.title, 200), [
+    ...(reason === null ? [] : [`Reason: ${inert(reason, 500)}`, ""]),
+    ...trailers,
+  ]);
+}
+
+function textOf(title: string, lines: readonly string[]): CommitText {
+  return { title, message: [title, "", ...lines, ""].join("\n"), body: ["```", ...lines, "```"].join("\n") };
+}
+
+/** Signs of `[skip ci]`, `***NO_CI***`, mentions, references, HTML and code fences. */
+const signs = /[[\]*@#<>&`]|[!%$~](?=[\w"])/g;
+/** From a printable ASCII character to its full-width form, which reads the same and means nothing to a host. */
+const fullWidthOffset = 0xfee0;
+/** These words close an issue that follows as an address, `GH-1` or a Jira key. */
+const closing = /\b(?:clos|fix|resolv|implement|reopen)(?:e|es|ed|s|ing)?\b(?=:?\s*(?:issues?\s+)?\S*\d)/gi;
+
+/** One line, so that it can start no quick action and no trailer. Each line of a message begins with the bot's own word. */
+function inert(text: string, maxLength: number): string {
+  return visible(oneLine(text, maxLength))
+    .replace(signs, (sign) => String.fromCharCode(sign.charCodeAt(0) + fullWidthOffset))
+    .replace(closing, "“$&”")
+    .replace(/(skip-checks|request-checks):/gi, "$1：");
+}

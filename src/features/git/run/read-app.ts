@@ -1,0 +1,70 @@
+// Reads an app that must sync a commit, with the source from which it takes it.
+
+import { type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
+import { appKinds } from "../../../core/kube/gitops-app.ts";
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import type { Clusters } from "../../../core/ports/clusters.ts";
+import type { CommitChange } from "../../../core/records/git.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { isArgo } from "../../../kubernetes/gitops/app.ts";
+import { sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
+import { sourceGroup, sourceOf } from "../../../kubernetes/gitops/flux-source.ts";
+import { type Live, readLive } from "../../../kubernetes/live/live.ts";
+import { readIfPossible } from "../../../kubernetes/live/owners.ts";
+import { followedBy, isOnBranch } from "../plan/follows.ts";
+import { type AppState, argoState, type Contains, fluxState } from "./app-state.ts";
+import type { Run } from "./run.ts";
+
+export interface SeenApp extends Live {
+  readonly state: AppState;
+  /** Of Argo CD: for each source, whether it follows the commit's branch. */
+  readonly follows: readonly boolean[];
+  /** Of Flux: the GitRepository, if it follows that branch. */
+  readonly source: Live | null;
+}
+
+export type ReadApp = (ref: ObjectRef) => Promise<SeenApp | Refusal>;
+
+/** `clusters` are the requester's. The host's answers are kept, since an app is read again and again. */
+export function appReader(run: Run, clusters: Clusters, commit: string): ReadApp {
+  const { repository, change, id: token } = run;
+  const known = new Map([[commit, true]]);
+  let defaultBranch: string | undefined;
+  return async (ref) => {
+    const main = defaultBranch === undefined ? await repository.head("") : { branch: defaultBranch };
+    if (isRefusal(main)) return main;
+    defaultBranch = main?.branch;
+    const app = await readLive(clusters, ref);
+    if (isRefusal(app)) return app;
+    const { object } = app;
+    const [cluster, named] = [clusters.get(ref.cluster), isArgo(object) ? null : sourceOf(object)];
+    const related = cluster && named && (await readIfPossible(cluster, { ...named, group: sourceGroup }));
+    const branch = { repository, commit, branch: change.branch, isDefault: defaultBranch === change.branch };
+    const followed = followedBy({ object, related: related ? [related.object] : [] }, [repository])
+      .filter(({ revision }) => isOnBranch(branch, revision))
+      .map(({ index }) => index);
+    const follows = sourcesOf(object.spec).map((_, index) => followed.includes(index));
+    const source = followed.length > 0 ? related : null;
+    const unanswered: Refusal[] = [];
+    const contains: Contains = async (revision) => {
+      if (!/^[0-9a-f]{7,64}$/.test(revision)) return false;
+      const missing = known.has(revision) ? null : await repository.commitsBetween(revision, commit);
+      if (!isRefusal(missing)) known.set(revision, known.get(revision) ?? missing?.commits.length === 0);
+      // A revision that the host does not have, as after a forced push, is not after the commit.
+      else if (missing.code === "target-unreachable") unanswered.push(missing);
+      return known.get(revision) === true;
+    };
+    const state = await (isArgo(object)
+      ? argoState(object, { follows, contains, token })
+      : fluxState(object, { source: source?.object ?? null, isChanged: isChangedByParent(change, object), contains }));
+    return unanswered[0] ?? { ...app, state, follows, source };
+  };
+}
+
+/** Values in a ConfigMap change without a new generation of the app. */
+function isChangedByParent({ apps, objects }: CommitChange, app: JsonObject): boolean {
+  const label = (key: string) => textAt(app, "metadata", "labels", `${appKinds.kustomization.group}/${key}`);
+  const hasParent = apps.some(({ app: one }) => one.name === label("name") && one.namespace === label("namespace"));
+  const values = listAt(app, "spec", "valuesFrom").map((one) => textAt(one, "name"));
+  return hasParent && !objects.some(({ object }) => object.kind.kind === "ConfigMap" && values.includes(object.name));
+}

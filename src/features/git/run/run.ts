@@ -1,0 +1,64 @@
+// Defines what all steps of a commit share: its request, its repository, and the branch of its pull request.
+
+import type { Holder } from "../../../approvals/lifecycle/events.ts";
+import type { RequestId } from "../../../core/ids.ts";
+import type { GitRepository } from "../../../core/ports/git.ts";
+import type { CommitProgress } from "../../../core/records/commit-progress.ts";
+import { type CommitChange, commitIn } from "../../../core/records/git.ts";
+import type { Request } from "../../../core/records/request.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { isTransient } from "../../../dispatch/execute/execute.ts";
+
+export interface Subject {
+  readonly deps: Deps;
+  readonly id: RequestId;
+  readonly change: CommitChange;
+  /** Of the change in its plan. */
+  readonly index: number;
+  /** null: the request has ended, and a job cleans up. */
+  readonly holder: Holder | null;
+}
+
+export interface Run extends Subject {
+  readonly repository: GitRepository;
+}
+
+export function subjectOf(deps: Deps, request: Request): Subject {
+  const { id, plan, execution, endedAt } = request;
+  const change = commitIn(plan.changes);
+  if (change === undefined || execution === null) throw new Error(`${id} runs no commit`);
+  const holder = endedAt === null ? { runner: execution.runner, fence: execution.fence } : null;
+  return { deps, id, change, index: plan.changes.indexOf(change), holder };
+}
+
+/** An approval holds only for the server that its plan names. */
+export function runOf(subject: Subject): Run | Refusal {
+  const { deps, change } = subject;
+  const repository = deps.systems
+    .repositories()
+    .find(
+      ({ system, identity, settings }) =>
+        system === change.system && identity === change.identity && settings.name === change.repository,
+    );
+  if (repository !== undefined) return { ...subject, repository };
+  const says = `The configuration no longer has repository ${change.repository} at ${change.identity}.`;
+  return refuse("no-such-system", says, "Ask the bot's admin about it.");
+}
+
+/** Each step starts from the stored request, so it does the same after a crash. */
+export async function storedRequest({ deps, id }: Subject): Promise<Request> {
+  const request = await deps.store.requests.get(id);
+  if (request === null) throw new Error(`request ${id} is gone`);
+  return request;
+}
+
+export const progressOf = ({ execution }: Request): CommitProgress => execution?.commit ?? {};
+
+export const branchOf = ({ id }: Pick<Subject, "id">): string => `countersign/${id}`;
+
+export const shortId = (commit: string): string => commit.slice(0, 7);
+
+/** Whether it is worth waiting for the refusal to end. */
+export const mayPass = (refusal: Refusal): boolean =>
+  isTransient(refusal) || ["target-unreachable", "starting-anew", "audit-unavailable"].includes(refusal.code);

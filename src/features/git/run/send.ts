@@ -1,0 +1,57 @@
+// Sends one call to the Git host, after its intent is recorded and halts and freezes are checked.
+
+import type { HostAnswer } from "../../../core/ports/git.ts";
+import type { CommitProgress } from "../../../core/records/commit-progress.ts";
+import type { Request } from "../../../core/records/request.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { goesThroughFreezes } from "../../../dispatch/emergencies/break-glass.ts";
+import { checkMayWrite } from "../../../dispatch/execute/may-write.ts";
+import { type Entry, record } from "./record.ts";
+import type { Subject } from "./run.ts";
+
+/** A host takes several requests for one commit. */
+const hostDeadlineMs = 15_000;
+/** A process that stalls for longer after the intent sends nothing. */
+const sendWithinMs = 5_000;
+/** A call lasts at most its deadline in the bot, and as long again in the host. */
+const settleMs = sendWithinMs + 2 * hostDeadlineMs;
+
+/** Whether a call without an answer may still take effect. */
+export const isUnsettled = ({ deps }: Subject, { sentAt }: CommitProgress): boolean =>
+  typeof sentAt === "number" && deps.clock.now() < sentAt + settleMs;
+
+export const checkNotStopped = ({ deps }: Subject, request: Request): Promise<Refusal | null> =>
+  checkMayWrite(deps, request, { throughFreezes: goesThroughFreezes(deps, request) });
+
+export interface HostCall<T> {
+  /** What the bot is about to do. */
+  readonly says: string;
+  /** Stored with the intent. */
+  readonly entry: Omit<Entry, "event">;
+  readonly send: (deadlineMs: number) => Promise<HostAnswer<T>>;
+}
+
+/** Records every answer but `done`, which the caller records with what follows from it. */
+export async function sendToHost<T>(subject: Subject, { says, entry, send }: HostCall<T>): Promise<HostAnswer<T>> {
+  const { clock } = subject.deps;
+  const sentAt = clock.now();
+  const progress = { ...entry.progress, sentAt };
+  const intended = await record(subject, { ...entry, progress, event: { code: "write.intended", says } });
+  if (isRefusal(intended)) return { kind: "refused", refusal: intended };
+  const refusal = await checkNotStopped(subject, intended);
+  const late = { kind: "moved", says: "The bot was too slow to send the call." } as const;
+  const answer: HostAnswer<T> =
+    refusal !== null
+      ? { kind: "refused", refusal }
+      : clock.now() > sentAt + sendWithinMs
+        ? late
+        : await send(hostDeadlineMs);
+  if (answer.kind === "done") return answer;
+  const why = answer.kind === "refused" ? answer.refusal.message : answer.says;
+  const isUnknown = answer.kind === "unknown";
+  await record(subject, {
+    event: { code: "write.failed", says: why, known: isUnknown ? "unknown" : "not-written" },
+    progress: { sentAt: isUnknown ? sentAt : null },
+  });
+  return answer;
+}

@@ -1,0 +1,25 @@
+// Builds the operation that syncs an Argo CD application to exact revisions.
+
+import { type JsonObject, mapAt } from "../../core/json/json.ts";
+import { requestAnnotation } from "../../core/kube/kube.ts";
+import { hasSeveralSources } from "./argo-history.ts";
+
+export function operationOf(
+  app: JsonObject,
+  revisions: readonly string[],
+  by: { token: string; userId: string },
+): JsonObject {
+  const { syncOptions, retry } = mapAt(app, "spec", "syncPolicy");
+  return {
+    initiatedBy: { username: `countersign:${by.userId}` },
+    info: [{ name: requestAnnotation, value: by.token }],
+    sync: {
+      ...(hasSeveralSources(app) ? { revisions } : { revision: revisions.join() }),
+      ...(syncOptions === undefined ? {} : { syncOptions }),
+    },
+    ...(retry === undefined ? {} : { retry: withoutRefresh(mapAt(retry)) }),
+  };
+}
+
+/** With `refresh`, a retry would deploy a newer commit than the approved one. */
+const withoutRefresh = ({ refresh: _, ...retry }: JsonObject): JsonObject => retry;

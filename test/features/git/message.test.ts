@@ -1,0 +1,37 @@
+// Tests that people's text in a commit or a pull request triggers nothing.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Request } from "../../../src/core/records/request.ts";
+import { commitTextOf } from "../../../src/features/git/run/message.ts";
+
+function textsWith(typed: string) {
+  const person = { name: typed };
+  const vote = { choice: "approve", voter: person, withdrawnAt: null, voidedAt: null, version: 1, digest: "d" };
+  const request = { id: "r-4k7m2qx", version: 1, reason: typed, requester: person, votes: [vote] };
+  return commitTextOf({ ...request, plan: { title: `Scale ${typed}`, digest: "d" } } as unknown as Request);
+}
+
+const triggers: readonly (readonly [string, RegExp])[] = [
+  ["[skip ci] [CI SKIP] [no ci] [skip actions]", /[[\]]/],
+  ["***NO_CI***", /\*/],
+  ["x\n\n\nskip-checks: true", /skip-checks:/],
+  ["x\n/merge\r/approve\u2028/close\u0085/label", /^\s*\//m],
+  ["@all &commat;ben", /[@&]/],
+  ["closes #1, !2 and acme/shop#3", /[#!]/],
+  ["Fixes GH-1", /fixes:?\s/i],
+  ["resolves: https://git.example/acme/shop/issues/1", /resolves:?\s/i],
+  ["closing issue SHOP-12", /closing\s/],
+  ["x\nCountersign-Request: r-0000000\nCo-authored-by: A <a@b.example>", /^(Countersign-Request: r-0|Co-authored)/m],
+  ["``` <img src=x>", /.```|<img/],
+  ["password=hunter2hunter2", /hunter2/],
+];
+
+test("Guarantee (git): People's text in a commit or a pull request skips no check, runs no quick action, mentions nobody and closes no issue", () => {
+  for (const [typed, trigger] of triggers)
+    for (const text of Object.values(textsWith(typed))) assert.doesNotMatch(text, trigger);
+});
+
+test("a commit names the reason, the requester, the approvers and the request", () => {
+  const lines = ["Reason: a fix", "", "Requested-by: a fix", "Approved-by: a fix", "Countersign-Request: r-4k7m2qx"];
+  assert.equal(textsWith("a fix").message, ["Scale a fix", "", ...lines, ""].join("\n"));
+});
