@@ -61,6 +61,8 @@ export interface JsonRequest {
   readonly signal?: AbortSignal;
   /** For a list that has no pages and no way to ask for less. */
   readonly maxBytes?: number;
+  /** Default: 8 s. */
+  readonly timeoutMs?: number;
 }
 
 export interface FileRequest {
@@ -190,7 +192,7 @@ export class JsonApi {
       isRead,
       method: ask.method,
       maxBytes: ask.maxBytes ?? maxBytes,
-      timeoutMs,
+      timeoutMs: ask.timeoutMs ?? timeoutMs,
       privateAddresses,
       headers: ask.body === undefined ? headers : { "content-type": "application/json", ...headers },
       ...(ca === undefined ? {} : { ca }),

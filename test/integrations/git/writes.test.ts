@@ -60,7 +60,10 @@ test("Guarantee (git): the bot changes only the configured branches, and deletes
       await port.merge(number, head, deadlineMs),
     ])
       assert.match(refusalIn(answer), /may not change the branch main/);
-    for (const branch of ["main", "merged"]) assert.match(refusalIn(await port.deleteBranch(branch)), /did not create/);
+    for (const branch of ["main", "merged"]) {
+      assert.match(refusalIn(await port.deleteBranch(branch)), /did not create/);
+      assert.equal((await port.commit(changeOf(branch, start, true), deadlineMs)).kind, "moved");
+    }
     assert.deepEqual(fake.writes, ["commit", "open"]);
   }
 });

@@ -53,6 +53,8 @@ interface Write<T> extends Pick<JsonRequest, "method" | "path" | "body"> {
 
 /** A comparison comes with its diffs, and a blob as Base64. */
 const maxBytes = 16_000_000;
+/** A host runs Git and its hooks before it answers. */
+const timeoutMs = 30_000;
 const maxArchiveBytes = 100_000_000;
 const archiveTimeoutMs = 120_000;
 
@@ -75,7 +77,13 @@ export class Calls {
   async send(ask: JsonRequest): Promise<JsonAnswer> {
     const { credential, signal } = this.#connection;
     const client = await this.#client();
-    const answer = await client.send({ ...ask, path: this.#home + ask.path, maxBytes, ...(signal && { signal }) });
+    const answer = await client.send({
+      ...ask,
+      path: this.#home + ask.path,
+      maxBytes,
+      timeoutMs,
+      ...(signal && { signal }),
+    });
     if (answer.status === 401) credential.forget?.();
     if (answer.kind !== "refused" || answer.status !== 403 || !answer.says) return answer;
     // GitHub's hourly limit is a 403 without Retry-After.

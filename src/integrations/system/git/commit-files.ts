@@ -39,7 +39,7 @@ export function budgetFor(name: string, limits = treeLimits): Budget {
 /** Compares the archive's folders with the host's by their Git ids, and fetches what differs. Submodules are left out. */
 export async function commitFiles(host: Host, commit: string, budget: Budget): Promise<readonly ArchivedFile[]> {
   const archived = await archivedFiles(await host.archive(commit), commit, budget);
-  const folderIds = await folderIdsOf(archived, commit);
+  const folderIds = await folderIdsOf(archived, commit, budget);
   const byPath = new Map(archived.map((one) => [one.path, one]));
   const whole = new Set<string>();
   const single: ArchivedFile[] = [];
@@ -92,10 +92,17 @@ function count({ path, size }: ArchivedFile, budget: Budget): void {
   budget.spend("bytes", size);
 }
 
-async function folderIdsOf(files: readonly File[], commit: string): Promise<ReadonlyMap<string, string>> {
+async function folderIdsOf(
+  files: readonly File[],
+  commit: string,
+  budget: Budget,
+): Promise<ReadonlyMap<string, string>> {
   const inside = new Map<string, TreeEntry[]>();
   for (const file of files) {
-    for (let path = folderOf(file.path); !inside.has(path); path = folderOf(path)) inside.set(path, []);
+    for (let path = folderOf(file.path); !inside.has(path); path = folderOf(path)) {
+      budget.spend("files", 1);
+      inside.set(path, []);
+    }
     inside.get(folderOf(file.path))?.push(file);
   }
   const ids = new Map<string, string>();

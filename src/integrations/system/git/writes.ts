@@ -24,6 +24,11 @@ function requireBranch({ name, branches }: HostedSettings, branch: string): void
   throw new Refused(refuse("target-refuses", `The bot may not change the branch ${branch} of ${name}.`, hint));
 }
 
+/** Whether the branch is surely none that the bot has created. */
+async function isOthers(host: Host, { branches }: HostedSettings, branch: string): Promise<boolean> {
+  return branches.includes(branch) || branch === textAt(await host.calls.read(""), "default_branch");
+}
+
 export async function commit(host: Host, settings: HostedSettings, wanted: NewCommit): Promise<HostAnswer<CommitInfo>> {
   const { branch, isNewBranch, parent } = wanted;
   requireBranch(isNewBranch ? { ...settings, branches: [] } : settings, branch);
@@ -34,12 +39,14 @@ export async function commit(host: Host, settings: HostedSettings, wanted: NewCo
       return moved(`${path} is not as it was read`);
     files.push({ ...entry, base64: Buffer.from(after).toString("base64") });
   }
-  if (!isNewBranch && (await host.needsPullRequest(branch))) {
+  const head = await host.branchHead(branch);
+  if (isNewBranch && head !== null && (await isOthers(host, settings, branch)))
+    return moved(`the branch ${branch} exists`);
+  if (head !== null && (await host.needsPullRequest(branch))) {
     const message = `The branch ${branch} of ${settings.name} is protected, so it takes only pull requests.`;
     const hint = "The admin of the bot sets `delivery: pullRequest` for the repository.";
     return { kind: "refused", refusal: refuse("target-refuses", message, hint) };
   }
-  const head = await host.branchHead(branch);
   // Gitea takes two calls for a new branch. One that is still at the parent is left from a try that ended between them.
   if (head !== parent && !(isNewBranch && head === null))
     return moved(isNewBranch ? `the branch ${branch} exists` : `the branch ${branch} has moved`);
@@ -47,8 +54,7 @@ export async function commit(host: Host, settings: HostedSettings, wanted: NewCo
 }
 
 export async function deleteBranch(host: Host, settings: HostedSettings, branch: string): Promise<HostAnswer<null>> {
-  const kept = [textAt(await host.calls.read(""), "default_branch"), ...settings.branches];
-  if (!isBranchName(branch) || kept.includes(branch)) {
+  if (!isBranchName(branch) || (await isOthers(host, settings, branch))) {
     const message = `The bot did not create the branch ${branch} of ${settings.name}.`;
     return { kind: "refused", refusal: refuse("target-refuses", message, "Delete it on the Git host if you must.") };
   }
