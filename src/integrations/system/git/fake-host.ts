@@ -7,7 +7,7 @@ import type { FakeCommit, FakePullRequest, FakeRepository } from "./fake-reposit
 import { type HostSettings, hostSettings } from "./settings.ts";
 
 /** The calls by which the bot changes something that others see. */
-type FakeWrite = "commit" | "open" | "merge" | "close" | "deleteBranch";
+export type FakeWrite = "commit" | "open" | "merge" | "close" | "deleteBranch";
 
 export interface FakeGitHost extends FakeSystem<HostSettings> {
   readonly repository: FakeRepository;
