@@ -23,7 +23,7 @@ export interface RepositorySettings {
   readonly branches: readonly string[];
   /** How long a pull request may wait for checks and reviews. */
   readonly mergeWithinMs: number;
-  /** Beginnings of the addresses from which a render may load bases and charts. */
+  /** Beginnings of the addresses from which a render may load Kustomize bases. */
   readonly allowedRemotes: readonly string[];
   readonly places: readonly ConfiguredPlace[];
 }

@@ -22,7 +22,7 @@ export interface Renders {
 
 export function openRenders(search: Search): Renders {
   const { renderer, trees } = search;
-  const job = ({ object, related, cluster }: AppInCluster): RenderJob => ({ app: { object, related }, trees, cluster });
+  const job = (app: AppInCluster): RenderJob => ({ app, trees, cluster: app.cluster });
   const inputs = memoizeWeak((app: AppInCluster) => renderer.inputs(job(app)));
   return {
     search,

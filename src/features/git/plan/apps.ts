@@ -6,7 +6,7 @@ import type { Kind, KubeObject, ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { appTitle, isArgo } from "../../../kubernetes/gitops/app.ts";
-import { claimsOf } from "../../../kubernetes/gitops/claimed-owners.ts";
+import { claimsOf, isName } from "../../../kubernetes/gitops/claimed-owners.ts";
 import { fluxNameOf, formatFluxName, sourceGroup, sourceOf } from "../../../kubernetes/gitops/flux-source.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { provenOwner, readIfPossible } from "../../../kubernetes/live/owners.ts";
@@ -29,7 +29,7 @@ export async function readOwner(cluster: Cluster, { object, ref }: Live): Promis
 
 export async function readApp(cluster: Cluster, { object, ref }: Live): Promise<App | Refusal> {
   const [facts, related] = await Promise.all([factsOf(cluster), readRelated(cluster, object)]);
-  return isRefusal(facts) ? facts : { object, ref, related, cluster: facts, title: appTitle(object) };
+  return isRefusal(facts) ? facts : { object, ref, ...related, cluster: facts, title: appTitle(object) };
 }
 
 async function factsOf(cluster: Cluster): Promise<App["cluster"] | Refusal> {
@@ -43,24 +43,28 @@ async function factsOf(cluster: Cluster): Promise<App["cluster"] | Refusal> {
   return { name: cluster.info.name, version, apiVersions: [...new Set(served)].sort() };
 }
 
+type Related = Pick<App, "related" | "absent">;
+
 /** What can't be read is left out. The renderer then refuses the app, and names what it lacks. */
-async function readRelated(cluster: Cluster, app: JsonObject): Promise<readonly KubeObject[]> {
-  const source = isArgo(app) ? null : sourceOf(app);
-  const found = await Promise.all([
-    source === null ? null : readIfPossible(cluster, { ...source, group: sourceGroup }),
-    ...configMapsOf(cluster, app),
-  ]);
-  return objectsOf(found);
+async function readRelated(cluster: Cluster, app: JsonObject): Promise<Related> {
+  const named = isArgo(app) ? null : sourceOf(app);
+  const source = named === null ? null : await readIfPossible(cluster, { ...named, group: sourceGroup });
+  return withConfigMaps(cluster, app, source === null ? [] : [source.object]);
 }
 
-const objectsOf = (found: readonly (Live | null)[]): readonly KubeObject[] =>
-  found.filter((one) => one !== null).map(({ object }) => object);
-
-function configMapsOf(cluster: Cluster, app: JsonObject): readonly Promise<Live | null>[] {
-  const namespace = textAt(app, "metadata", "namespace");
-  return [...listAt(app, "spec", "valuesFrom"), ...listAt(app, "spec", "postBuild", "substituteFrom")]
+async function withConfigMaps(cluster: Cluster, app: JsonObject, sources: readonly KubeObject[]): Promise<Related> {
+  const names = [...listAt(app, "spec", "valuesFrom"), ...listAt(app, "spec", "postBuild", "substituteFrom")]
     .filter((one) => textAt(one, "kind") === "ConfigMap")
-    .map((one) => readIfPossible(cluster, { group: "", kind: "ConfigMap", namespace, name: textAt(one, "name") }));
+    .map((one) => textAt(one, "name"))
+    .filter(isName);
+  const kind = names.length === 0 ? null : await cluster.kindOfManifest("v1", "ConfigMap");
+  if (kind === null || isRefusal(kind)) return { related: sources };
+  const where = { cluster: cluster.info.name, kind, namespace: textAt(app, "metadata", "namespace") };
+  const found = await Promise.all(names.map((name) => cluster.read({ ...where, name })));
+  return {
+    related: [...sources, ...found.filter((one): one is KubeObject => one !== null && !isRefusal(one))],
+    absent: names.filter((_, index) => found[index] === null),
+  };
 }
 
 /** With the bot's rights, since a commit also reaches the apps that the person can't see. */
@@ -110,13 +114,8 @@ async function followersIn(
     const access = { verb: "get", group: ref?.kind.group ?? "", resource: ref?.kind.resource ?? "" };
     const isReadable = (await person.mayRead({ ...access, namespace: ref?.namespace ?? null })) === true;
     for (const one of group) {
-      const maps = objectsOf(await Promise.all(configMapsOf(person, one.object)));
-      all.push({
-        ...one,
-        related: [...one.related, ...maps],
-        cluster,
-        title: isReadable ? appTitle(one.object) : null,
-      });
+      const related = await withConfigMaps(person, one.object, one.related);
+      all.push({ ...one, ...related, cluster, title: isReadable ? appTitle(one.object) : null });
     }
   }
   return all;

@@ -38,8 +38,8 @@ const repository = s.object("One repository.", ["name"], {
     { default: [] },
   ),
   allowedRemotes: s.list(
-    "Beginnings of the addresses from which a render may load bases and charts.",
-    s.text("The beginning of an address.", { examples: ["https://charts.example.com/"] }),
+    "Beginnings of the addresses from which a render may load Kustomize bases.",
+    s.text("The beginning of an address.", { examples: ["https://github.com/acme/"] }),
     { default: [] },
   ),
   places: s.list("Where values are written, if the bot can't tell.", place, { default: [] }),
