@@ -74,14 +74,14 @@ function fileLines({ path, diff }: FileChange): readonly string[] {
 
 function commitLines({ waiting: { commits, objects } }: CommitChange): readonly string[] {
   if (objects.length === 0) return [];
-  const heading = `The sync also deploys ${counted(commits.length, "waiting commit")}:`;
+  const heading = `The branch has ${counted(commits.length, "commit")} since the last sync:`;
   return [heading, ...commits.map(({ id, says }) => visible(`  ${id.slice(0, 7)} ${says}`))];
 }
 
-const waitingLines = (change: CommitChange): readonly string[] => [
-  ...commitLines(change),
-  ...change.waiting.objects.flatMap(objectLines),
-];
+function waitingLines(change: CommitChange): readonly string[] {
+  const lines = change.waiting.objects.flatMap(objectLines).map((line) => `  ${line}`);
+  return lines.length === 0 ? [] : ["The sync also deploys:", ...lines, ...commitLines(change)];
+}
 
 /** The apps make the calls, so a plan keeps only what people may see. */
 export function commitAsShown(change: CommitChange): CommitChange {

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { applicationOf, imageOf, manifestOf, manifestPath } from "../../demo/git/seed.ts";
 import { appRights } from "../../demo/gitops/seed.ts";
+import { isSuspended } from "../../src/kubernetes/gitops/app.ts";
 import {
   approve,
   idOf,
@@ -10,7 +11,9 @@ import {
   oneApproval,
   requestChange,
   requestIn,
+  saysOf,
   sendCommand,
+  sendCommandUntilSettled,
   waitForCardText,
 } from "../support/chat.ts";
 import { startGitTestEnv } from "../support/git.ts";
@@ -46,8 +49,13 @@ test("plans of commits", async (t) => {
   await testEnv.startBot({ pace: noRateLimit, knownOf: linkedPeople(links) });
   const ask = (text: string) => sendCommand(testEnv, ana, text);
   const head = () => repository.get("main").id;
-  const stateOf = (id: string, says: RegExp) =>
-    slack.waitUntil(() => slack.messages("#approvals").find(({ text }) => text.includes(id) && says.test(text)), id);
+  const endOf = async (command: string) =>
+    sendCommandUntilSettled(
+      testEnv,
+      ana,
+      `request ${requestIn(await ask(command))}`,
+      /^(?!.*(failed|done and verified))/s,
+    );
 
   await t.test("the card shows the line and the rendered change, and an unrelated commit voids no vote", async () => {
     const card = await requestChange(testEnv, ana, setImage("coupons", "v1.5.0"));
@@ -67,8 +75,7 @@ test("plans of commits", async (t) => {
     const card = await requestChange(testEnv, ana, setImage("coupons", "v1.6.0"));
     const pushed = repository.push("main", { "apps/coupons/more.yaml": configMap("more", "1") });
     await approve(testEnv, ben, card);
-    const again = await testEnv.card(({ ts, text }) => ts !== card.ts && text.includes(idOf(card)));
-    assert.match(again.text, /waits to be approved/);
+    await testEnv.card((one) => one.ts !== card.ts && saysOf(idOf(card), "waits to be approved")(one));
     assert.equal(head(), pushed.id);
     await ask(`cancel ${idOf(card)}`);
   });
@@ -92,8 +99,10 @@ test("plans of commits", async (t) => {
     repository.push("main", files, { message: "Add the database" });
     const card = await requestChange(testEnv, ana, setImage("flyers", "v2"));
     const shown = `${messageText(card)} ${await ask(`${setImage("flyers", "v3")} --dry-run`)}`;
-    assert.match(shown, /also deploys 1 waiting commit.*Add the database/s);
-    const everything = JSON.stringify([shown, slack.files(), await testEnv.records()]);
+    assert.match(shown, /also deploys:.*secret\/db.*Add the database/s);
+    const uploads = () => slack.calls().map(({ reply }) => slack.file(String(reply.file_id))?.content.toString());
+    const diff = await slack.waitUntil(() => uploads().find((text) => text?.includes("db://me:")), "the diff");
+    const everything = JSON.stringify([shown, diff]);
     assert.match(everything, /configmap\/url/i);
     assert.ok(!everything.includes(password));
     await ask(`cancel ${idOf(card)}`);
@@ -103,23 +112,39 @@ test("plans of commits", async (t) => {
 
   await t.test("Guarantee (git): A commit without an approval needs the person's own right", async () => {
     const before = head();
-    const refused = await stateOf(requestIn(await ask("scale referrals 3")), /failed|did not run|not started/);
-    assert.match(messageText(refused), /needs your own right to change Deployment referrals/);
+    assert.match(await endOf("scale referrals 3"), /needs your own right to change Deployment referrals/);
     assert.equal(head(), before);
     const binding = viewBinding("oidc:readers", "marketing");
     const roleRef = { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "cluster-admin" };
     cluster.objects.put({ ...binding, metadata: { name: "own", namespace: "marketing" }, roleRef });
-    await stateOf(requestIn(await ask("scale referrals 4")), /is done and verified/);
+    assert.match(await endOf("scale referrals 4"), /done and verified/);
     assert.match(repository.read("main", manifestPath("referrals")) ?? "", /replicas: 4 # one for each zone/);
+  });
+
+  await t.test("Guarantee (git): rollback --now resumes the app only when it has the commit", async () => {
+    testEnv.release("coupons", "v1.9.0");
+    await testEnv.settled();
+    const atCommit: unknown[] = [];
+    const stop = repository.onPush(() => atCommit.push(testEnv.image(), isSuspended(testEnv.app())));
+    const card = await requestChange(testEnv, ana, "rollback coupons --now");
+    const letArgoGo = await testEnv.holdArgo();
+    await approve(testEnv, ben, card);
+    await testEnv.card((one) => one.ts === card.ts && /to read the commit/.test(messageText(one)));
+    stop();
+    assert.deepEqual([...atCommit, isSuspended(testEnv.app())], [imageOf("coupons", "v1.4.0"), true, true]);
+    letArgoGo();
+    await waitForCardText(testEnv, card, /is done and verified/);
+    assert.equal(repository.read("main", manifestPath("coupons")), manifestOf("coupons", "v1.4.0"));
+    assert.deepEqual([testEnv.image(), isSuspended(testEnv.app())], [imageOf("coupons", "v1.4.0"), false]);
   });
 
   await t.test("a change that can't be a commit says why, and a suspended app is changed directly", async () => {
     assert.match(await ask(`${setImage("coupons", "v2")} --undo-if-worse`), /It is a commit/);
-    repository.push("main", { "apps/coupons/broken.yaml": "kind: [" });
+    repository.push("main", { "apps/coupons/broken.yaml": "apiVersion: v1\nmetadata: {}\nkind: [" });
     assert.match(await ask(setImage("coupons", "v2")), /broken\.yaml.*suspend \S*coupons for 1h/s);
-    const card = await requestChange(testEnv, ana, "suspend coupons for 1h");
+    const card = await requestChange(testEnv, ana, "suspend referrals for 1h");
     await approve(testEnv, ben, card);
     await waitForCardText(testEnv, card, /is done and verified/);
-    assert.doesNotMatch(await ask(`${setImage("coupons", "v2")} --dry-run`), /Commit to main/);
+    assert.doesNotMatch(await ask(`${setImage("referrals", "v2")} --dry-run`), /Commit to main/);
   });
 });

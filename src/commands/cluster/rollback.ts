@@ -10,7 +10,7 @@ import type { ObjectChange } from "../../core/records/object-change.ts";
 import { type Draft, objectChanges } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { flagOf, target, wholeNumber } from "../../core/verbs/params.ts";
+import { flagOf, onOff, target, wholeNumber } from "../../core/verbs/params.ts";
 import {
   imagesOf,
   lastReady,
@@ -62,6 +62,7 @@ export const rollback = defineChange({
   params: {
     target: target({ kinds: workloads, scope: "object", summary: "the workload or Rollout" }),
     to: flagOf(revision, wholeNumber(revision)),
+    now: onOff("with Git: suspend the app and roll back first, then commit"),
   },
   needs: ["clusters", "manifests", "pastChanges"],
   observe: async (ports, args): Promise<Facts | Refusal> => {
@@ -84,7 +85,7 @@ export const rollback = defineChange({
         )
       );
     }
-    const [asked] = objectChanges(approved);
+    const asked = objectChanges(approved).find(({ object }) => fullName(object) === name);
     const wanted = asked === undefined ? undoTarget(revisions, args.to) : revisionAskedFor(asked, revisions);
     if (isRefusal(wanted))
       // A Rollout keeps revisions of its own, with other numbers.
@@ -125,6 +126,7 @@ export const rollback = defineChange({
       ...facts,
       risks: [...badRevisionRisks(name, wanted.revision, wanted.problem), ...facts.risks],
       ...(current?.readyPods === 0 && at(live.object, "spec", "replicas") !== 0 && { replacesFailing: true }),
+      ...(args.now && { isAtOnce: true }),
       notes: [
         ...read.notes,
         ...imageNotes(live, wanted, better),

@@ -19,6 +19,8 @@ export interface ObjectChange {
   readonly deploys?: readonly Deployed[];
   /** Fields that the call uses without writing them. The approval holds only while they stay the same. */
   readonly bound?: Bound;
+  /** The role with which the call is sent, where it is not that of the plan's verb. */
+  readonly role?: string;
   /** An annotation that others write too. The approval holds whatever value the call replaces there. */
   readonly overwrites?: string;
   /** The plan's next change is sent only after this judge has seen this one succeed. Only `flux-fetch` is known. */

@@ -200,6 +200,8 @@ export interface Draft {
   readonly triggeredBy?: TriggeredBy;
   /** For a rollback: the revision that it leaves had no ready pod. It is outside the digest. */
   readonly replacesFailing?: true;
+  /** Where the change becomes a commit, the workload is also changed directly, before it. */
+  readonly isAtOnce?: true;
   /** The change is the fault of a drill. */
   readonly drill?: PlannedDrill;
   /** It was requested in the channel of a drill. */

@@ -7,7 +7,7 @@ import type { Person } from "../person.ts";
 import type { CanaryProgress, PlannedCanary } from "./canary.ts";
 import type { PlannedDrill } from "./drill.ts";
 
-/** The planned undo of a plan whose one change is a merge patch. It is approved with the plan, so it needs no votes. */
+/** The planned undo of a plan whose first change is a merge patch. It is approved with the plan, so it needs no votes. */
 export type PlannedEnd = {
   readonly afterMs: number;
   /** Its path in the object. It must hold no secret. */

@@ -65,7 +65,7 @@ function applyChange(
   const { change, ...rest } = one;
   switch (change.kind) {
     case "object":
-      return applyObjectChange(acting, request, { ...rest, change });
+      return applyObjectChange(withRoleOf(acting, change), request, { ...rest, change });
     case "setting":
       return setSetting(acting, request, { ...rest, change });
     case "commit":
@@ -77,6 +77,12 @@ function applyChange(
     case "effect":
       return applyEffectChange(acting, request, { ...rest, change });
   }
+}
+
+function withRoleOf(acting: ExecutionContext, { role }: PreviewedChange): ExecutionContext {
+  const { deps, requester: person } = acting;
+  if (role === undefined || isRefusal(person)) return acting;
+  return { ...acting, clusters: deps.clusters.as({ kind: "person", person, role }) };
 }
 
 const formatStopped = (request: Request, refusal: Refusal): string =>

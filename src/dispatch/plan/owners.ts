@@ -5,6 +5,7 @@ import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName, isEviction } from "../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
+import { commitIn } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
@@ -30,8 +31,8 @@ export async function askOwners(
   { changes, risks }: Pick<Plan, "changes" | "risks">,
   commandContext: CommandContext,
 ): Promise<readonly string[] | Refusal> {
-  // An earlier step of the run may suspend the owner.
-  if (commandContext.isAhead === true) return [];
+  // An earlier step of the run may suspend the owner, and a plan with a commit does that itself.
+  if (commandContext.isAhead === true || commitIn(changes) !== undefined) return [];
   const objects = objectChanges(changes);
   const claimed = objects.filter(
     ({ before, object, call }) =>

@@ -5,7 +5,6 @@ import { asShown } from "../../changes/release.ts";
 import { isJsonObject, type Json } from "../../core/json/json.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
-import { commitIn } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { objectChanges, type Plan, withObjects } from "../../core/records/plan.ts";
 import { secretValuesIn } from "../../kubernetes/redact-values.ts";
@@ -15,11 +14,14 @@ import { secretValuesIn } from "../../kubernetes/redact-values.ts";
  * more than it shows is stored encrypted.
  */
 export function withoutSecrets(plan: Plan, clusters: Clusters): Plan {
-  // A release or a commit is the only change of its plan.
+  // A release is the only change of its plan.
   const release = releaseIn(plan.changes);
   if (release !== undefined) return { ...plan, changes: [asShown(release)] };
-  const commit = commitIn(plan.changes);
-  if (commit !== undefined) return { ...plan, changes: [commitAsShown(commit)] };
+  const changes = plan.changes.map((change) => (change.kind === "commit" ? commitAsShown(change) : change));
+  return withObjectsShown({ ...plan, changes }, clusters);
+}
+
+function withObjectsShown(plan: Plan, clusters: Clusters): Plan {
   const objects = objectChanges(plan.changes);
   const all: readonly Json[] = objects.flatMap(({ before, after }) => [before, after]);
   const names = new Set(objects.map((change) => change.object.cluster));

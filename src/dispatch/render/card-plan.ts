@@ -24,7 +24,11 @@ const linesShown = 8;
 const objectsShown = 5;
 
 export function cardChangeParts(plan: Plan): readonly Piece[] {
-  const objects = [...objectChanges(plan.changes), ...(commitIn(plan.changes)?.objects ?? [])];
+  const direct = objectChanges(plan.changes);
+  const committed = (commitIn(plan.changes)?.objects ?? []).filter(
+    ({ object }) => !direct.some((one) => fullName(one.object) === fullName(object)),
+  );
+  const objects = [...direct, ...committed];
   const others = plan.changes
     .filter(({ kind }) => kind !== "object")
     .map((change) => (change.kind === "commit" ? commitSummary(change) : changeView(change).card()));

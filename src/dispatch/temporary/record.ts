@@ -8,6 +8,7 @@ import type { RowReads } from "../../core/ports/rows.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import type { TemporaryThing } from "../../core/records/access.ts";
+import { commitIn } from "../../core/records/git.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import { isOver, type Request, type StepRecord } from "../../core/records/request.ts";
 import type { TemporaryChange } from "../../core/records/temporary-change.ts";
@@ -57,8 +58,8 @@ export async function storeTemporaryChange(
   const { end, drill, title } = plan;
   if (end === undefined) return null;
   const [change] = objectChanges(plan.changes);
-  if (change === undefined || plan.changes.length > 1) throw new Error(`${id} must change exactly one object`);
-  const { object, call } = change;
+  if (change === undefined || change !== plan.changes[0]) throw new Error(`${id} must change an object first`);
+  const { object, call, role = roleOf(plan.verb) } = change;
   const taken = await checkNoTemporaryChange(tx.temporaryChanges, object, id);
   if (taken !== null) return taken;
   const now = deps.clock.now();
@@ -75,7 +76,7 @@ export async function storeTemporaryChange(
     isUndoing: false,
     trouble: null,
     outcome: null,
-    as: { person, role: roleOf(plan.verb) },
+    as: { person, role },
     ...(drill === undefined ? {} : { drill }),
   });
   await tx.jobs.put(temporaryChangeJob(id, now));
@@ -97,10 +98,11 @@ const writes: Readonly<Record<StepRecord["state"], TemporaryChange["write"]>> = 
 export async function syncTemporaryChange(deps: Deps, tx: Tx, request: Request): Promise<void> {
   const temporary = request.plan.end === undefined ? null : await tx.temporaryChanges.get(request.id);
   if (temporary === null) return;
-  const write = writes[request.execution?.steps.at(-1)?.state ?? "not-started"];
+  const write = writes[request.execution?.steps.findLast(({ index }) => index === 0)?.state ?? "not-started"];
+  // An app that is resumed before it has the commit would undo the rollback.
+  const isReplaced = request.state === "superseded" && commitIn(request.plan.changes) === undefined;
   // A canary runs only as long as its request.
-  const isCutShort =
-    request.state === "superseded" || (isOver(request) && (write !== "made" || temporary.canary !== undefined));
+  const isCutShort = isReplaced || (isOver(request) && (write !== "made" || temporary.canary !== undefined));
   if (isCutShort) return endEarly(deps, tx, { ...temporary, write }, "Its request did not finish.");
   if (write === temporary.write) return;
   await tx.temporaryChanges.put({ ...temporary, write });

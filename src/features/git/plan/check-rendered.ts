@@ -14,11 +14,12 @@ import { readApp } from "./apps.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { withTrees } from "./trees.ts";
 
-/** Refuses with `plan-drifted` where a render differs, and with another code where it can't be made. */
+/** `edited` replaces files of the commit. Refuses with `plan-drifted` where a render differs, and with another code where it can't be made. */
 export async function checkRendered(
   { deps, clusters }: ExecutionContext,
   { id, plan, digestKey }: Request,
   commit: string,
+  edited: ReadonlyMap<string, string> = new Map(),
 ): Promise<Refusal | null> {
   const change = commitIn(plan.changes);
   const repositories = deps.systems.repositories();
@@ -40,7 +41,7 @@ export async function checkRendered(
     const app = definedBy(earlier, read) ?? read;
     const isApproved = (objects: readonly KubeObject[]) => fingerprintOf(objects, digestKey) === fingerprint;
     const objects = await withTrees({ branch, app, repositories }, (trees) =>
-      stableRender(deps, { app, trees, cluster: app.cluster }, isApproved),
+      stableRender(deps, { app, trees, edited, cluster: app.cluster }, isApproved),
     );
     if (isRefusal(objects)) return objects;
     if (!isApproved(objects))

@@ -13,6 +13,7 @@ import { isSuspended, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { readLive } from "../../../kubernetes/live/live.ts";
 import { suspendCommand } from "../../../kubernetes/live/suspension.ts";
 import { type App, readOwner } from "./apps.ts";
+import { atOnce } from "./at-once.ts";
 import { planCommit } from "./commit.ts";
 import { commitDraft } from "./draft.ts";
 import { followedBy } from "./follows.ts";
@@ -34,10 +35,15 @@ export async function routeViaGit(deps: Deps, input: RouteInput): Promise<DryRun
   );
   if (source === undefined) return input;
   const commit = await planCommit(deps, { ...input, cluster, direct, app, parent, source });
-  if (!isRefusal(commit)) return commitDraft(input, commit);
-  if (intent !== "rollback" || commandContext.approved !== undefined) return withWayOut(commit, app);
+  const routed = isRefusal(commit)
+    ? commit
+    : draft.isAtOnce === true && syncsByItself(app.object)
+      ? await atOnce(input, { ...commit, cluster, app })
+      : commitDraft(input, commit);
+  if (!isRefusal(routed)) return routed;
+  if (intent !== "rollback" || commandContext.approved !== undefined) return withWayOut(routed, app);
   // The other ways of a rollback stay open, also while the Git host is down.
-  return { changes, draft: { ...draft, highlights: [...(draft.highlights ?? []), `No commit: ${commit.message}`] } };
+  return { changes, draft: { ...draft, highlights: [...(draft.highlights ?? []), `No commit: ${routed.message}`] } };
 }
 
 /** null: the plan is not one that a commit can replace. */

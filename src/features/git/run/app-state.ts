@@ -76,7 +76,7 @@ export async function fluxState(app: JsonObject, { source, isChanged, contains }
 }
 
 /** From `main@sha1:COMMIT`, the older `main/COMMIT`, or a chart's `1.2.3+COMMIT.2` with twelve digits. */
-const commitOf = (revision: string): string =>
+export const commitOf = (revision: string): string =>
   /[:/]([0-9a-f]{40,64})$/.exec(revision)?.[1] ?? /\+([0-9a-f]{12})(?:\.\d+)?$/.exec(revision)?.[1] ?? "";
 
 function hindranceOf(app: JsonObject): string {

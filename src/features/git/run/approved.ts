@@ -9,21 +9,40 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { planAgain } from "../../../dispatch/execute/context.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
 import { formatRequestAgainHint } from "../../../dispatch/parse/command-text.ts";
+import { checkRendered } from "../plan/check-rendered.ts";
 import type { Run } from "./run.ts";
 
 export const hashOf = (content: string | Uint8Array): string => createHash("sha256").update(content).digest("hex");
 
+interface ApprovedHead {
+  readonly head: string;
+  readonly plan: Plan;
+}
+
 /** Plans again, and gives the head of the branch for which the plan has the approved digest. */
 export async function approvedHead(
   acting: ExecutionContext,
+  run: Run,
   request: Request,
-): Promise<{ readonly head: string; readonly plan: Plan } | Refusal> {
+): Promise<ApprovedHead | Refusal> {
+  if (run.index > 0) return headAfterChanges(acting, run, request);
   const plan = await planAgain(acting, request);
   if (isRefusal(plan)) return plan;
   const head = commitIn(plan.changes)?.base;
   if (plan.digest === request.plan.digest && head !== undefined) return { head, plan };
   const says = "The files, or what they would deploy, changed after the approval.";
   return refuse("plan-drifted", says, formatRequestAgainHint(acting.deps.verbs, request));
+}
+
+/** The plan's earlier changes are made, so the verb finds nothing left to plan. The files and the render are compared instead. */
+async function headAfterChanges(acting: ExecutionContext, run: Run, request: Request): Promise<ApprovedHead | Refusal> {
+  const head = await run.repository.head(run.change.branch);
+  if (isRefusal(head)) return head;
+  if (head === null) return refuse("plan-drifted", `The branch ${run.change.branch} is gone.`, "Change it in Git.");
+  const files = await approvedFiles(run, head.commit);
+  if (isRefusal(files)) return files;
+  const edited = new Map(files.map(({ path, after }) => [path, after]));
+  return (await checkRendered(acting, request, head.commit, edited)) ?? { head: head.commit, plan: request.plan };
 }
 
 export async function approvedFiles({ change, repository }: Run, head: string): Promise<NewCommit["files"] | Refusal> {

@@ -12,7 +12,8 @@ import { refreshIdentities } from "../../../dispatch/decide/refresh-identities.t
 import { actAs } from "../../../dispatch/execute/context.ts";
 import { checkStillAllowed } from "../../../dispatch/execute/recover.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
-import { appTitle, isArgo } from "../../../kubernetes/gitops/app.ts";
+import { endEarly } from "../../../dispatch/temporary/record.ts";
+import { appTitle, isArgo, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { checkRendered } from "../plan/check-rendered.ts";
 import { formatDifference } from "./live-values.ts";
 import { appReader, type ReadApp, type SeenApp } from "./read-app.ts";
@@ -80,6 +81,7 @@ async function lookAtApp(following: Following, request: Request, planned: Commit
   const title = appTitle(object);
   if (textAt(object, "metadata", "uid") !== planned.app.uid)
     return { kind: "failed", says: `Somebody deleted ${title} and created it again.` };
+  if (request.plan.end !== undefined && !syncsByItself(object)) return resume(following, app);
   if (state.kind === "synced") return null;
   if (state.kind === "failed") return { kind: "failed", says: `The sync of ${title} failed. ${state.why}`.trim() };
   if (state.kind === "syncing") return waits(`Waiting for a sync of ${title} to end. ${state.why}`);
@@ -89,6 +91,21 @@ async function lookAtApp(following: Following, request: Request, planned: Commit
     if (refusal !== null) return stoppedBy(following, refusal);
   }
   return waits(`Waiting for ${title} to sync ${shortId(commit.id)}. ${state.why}`);
+}
+
+/** Ends the request's own suspension. An app that has not read the commit yet would deploy the bad release again. */
+async function resume({ acting, run }: Following, app: SeenApp): Promise<Look> {
+  const { deps, id } = run;
+  if (!(await app.hasFetched())) {
+    await askToRefresh(acting, run, app);
+    return waits(`Waiting for ${appTitle(app.object)} to read the commit.`);
+  }
+  await deps.store.transact(async (tx) => {
+    const suspension = await tx.temporaryChanges.get(id);
+    if (suspension?.ending === null) await endEarly(deps, tx, suspension, "Git has the rollback.");
+  });
+  deps.nudge();
+  return waits(`Waiting for the suspension of ${appTitle(app.object)} to end.`);
 }
 
 async function syncIfAllowed(following: Following, request: Request, app: SeenApp): Promise<Refusal | null> {

@@ -69,7 +69,7 @@ async function prepareCommit(
   request: Request,
 ): Promise<HostCall<CommitInfo> | Refusal> {
   const { change, repository } = run;
-  const approved = await approvedHead(acting, request);
+  const approved = await approvedHead(acting, run, request);
   if (isRefusal(approved)) return approved;
   const parent = approved.head;
   const files = await approvedFiles(run, parent);

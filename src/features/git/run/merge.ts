@@ -43,7 +43,7 @@ async function prepareMerge(
   refreshIdentities(deps, request);
   const acting = await actAs(before, request);
   if (isRefusal(acting)) return acting;
-  const approved = await approvedHead(acting, request);
+  const approved = await approvedHead(acting, run, request);
   if (isRefusal(approved)) return approved;
   const { requester } = acting;
   const afterChange = isRefusal(requester) ? null : await acting.checks.noteBefore(request, approved.plan, requester);

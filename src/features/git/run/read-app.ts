@@ -7,12 +7,12 @@ import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { CommitChange } from "../../../core/records/git.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { isArgo } from "../../../kubernetes/gitops/app.ts";
-import { sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
+import { comparedRevision, sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
 import { sourceGroup, sourceOf } from "../../../kubernetes/gitops/flux-source.ts";
 import { type Live, readLive } from "../../../kubernetes/live/live.ts";
 import { readIfPossible } from "../../../kubernetes/live/owners.ts";
 import { followedBy, isOnBranch } from "../plan/follows.ts";
-import { type AppState, argoState, type Contains, fluxState } from "./app-state.ts";
+import { type AppState, argoState, type Contains, commitOf, fluxState } from "./app-state.ts";
 import type { Run } from "./run.ts";
 
 export interface SeenApp extends Live {
@@ -21,6 +21,8 @@ export interface SeenApp extends Live {
   readonly follows: readonly boolean[];
   /** Of Flux: the GitRepository, if it follows that branch. */
   readonly source: Live | null;
+  /** Whether its controller has read the commit, also while the app is suspended. */
+  readonly hasFetched: () => Promise<boolean>;
 }
 
 export type ReadApp = (ref: ObjectRef) => Promise<SeenApp | Refusal>;
@@ -57,7 +59,13 @@ export function appReader(run: Run, clusters: Clusters, commit: string): ReadApp
     const state = await (isArgo(object)
       ? argoState(object, { follows, contains, token })
       : fluxState(object, { source: source?.object ?? null, isChanged: isChangedByParent(change, object), contains }));
-    return unanswered[0] ?? { ...app, state, follows, source };
+    const fetched = isArgo(object)
+      ? comparedRevision(object)
+          .split(",")
+          .filter((_, index) => follows[index])
+      : [commitOf(textAt(source?.object, "status", "artifact", "revision"))];
+    const hasFetched = async () => (await Promise.all(fetched.map(contains))).every(Boolean);
+    return unanswered[0] ?? { ...app, state, follows, source, hasFetched };
   };
 }
 

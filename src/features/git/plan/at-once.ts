@@ -1,0 +1,68 @@
+// Plans `rollback --now`: suspend the app, change the workload, commit, and resume the app once it has the commit.
+
+import { mergePatch, patchOf } from "../../../changes/drafts/change.ts";
+import { at, type Json, mapAt } from "../../../core/json/json.ts";
+import { exactName } from "../../../core/kube/kube.ts";
+import { roleOf } from "../../../core/kube/role.ts";
+import type { Cluster } from "../../../core/ports/clusters.ts";
+import type { DryRunDraft, RouteInput } from "../../../core/ports/plan-route.ts";
+import type { PreviewedChange } from "../../../core/records/object-change.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { formatDuration, hourMs } from "../../../core/time/duration.ts";
+import { appTitle } from "../../../kubernetes/gitops/app.ts";
+import { deployedBy } from "../../../kubernetes/gitops/deployed.ts";
+import { asSuspend, firstToSuspend, suspendCommand, suspensionOf } from "../../../kubernetes/live/suspension.ts";
+import { normalizeObject } from "../../../kubernetes/normalise.ts";
+import type { App } from "./apps.ts";
+import type { PlannedCommit } from "./commit.ts";
+import { commitDraft } from "./draft.ts";
+
+interface Planned extends PlannedCommit {
+  readonly cluster: Cluster;
+  readonly app: App;
+}
+
+export async function atOnce(input: RouteInput, planned: Planned): Promise<DryRunDraft | Refusal> {
+  const { app, change: commit, mergeWithinMs } = planned;
+  if (commit.apps.length > 1)
+    return refuse("unsupported-strategy", "--now suspends one app, and this commit reaches several.", "");
+  const cluster = asSuspend(input.clusters, input.commandContext.person, planned.cluster);
+  const first = await firstToSuspend(cluster, app);
+  if (first !== app)
+    return refuse(
+      "owner-reverts",
+      `${appTitle(first.object)} would end the suspension of ${app.ref.name} within seconds.`,
+      `Type \`/ops ${suspendCommand(first, hourMs)}\` and then repeat your command.`,
+    );
+  const how = await suspensionOf(cluster, app);
+  const patch = patchOf(app, mapAt(how.field.reduceRight<Json>((inner, key) => ({ [key]: inner }), how.during)));
+  const call = { ...patch.call, contentType: mergePatch };
+  const after = (await cluster.mayWrite(call)) ?? (await cluster.preview(call));
+  if (isRefusal(after)) return after;
+  const suspension: PreviewedChange = {
+    ...patch,
+    call,
+    role: roleOf("suspend"),
+    deploys: deployedBy(app.object),
+    after: after && normalizeObject(after),
+  };
+  const afterMs = hourMs + (commit.delivery === "commit" ? 0 : mergeWithinMs);
+  const { draft } = commitDraft(input, planned);
+  const changes = [suspension, ...input.changes, commit];
+  const ends = `${app.ref.name} stays suspended until it has the commit. Without the commit, it deploys the bad release again after ${formatDuration(afterMs)}.`;
+  return {
+    changes,
+    draft: {
+      ...draft,
+      title: `${input.draft.title} now, and then in Git`,
+      changes,
+      end: { ...how, afterMs, before: at(app.object, ...how.field) ?? null },
+      highlights: [...(draft.highlights ?? []), ends],
+      alsoDecidedAs: [
+        draft.alsoDecidedAs ?? [],
+        { verb: "suspend", args: { target: exactName(app.ref) } },
+        { verb: "apply", args: { cluster: app.ref.cluster } },
+      ].flat(),
+    },
+  };
+}
