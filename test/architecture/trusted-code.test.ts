@@ -35,6 +35,7 @@ test("only these files write to a cluster, and the auditor's list has them all",
     "src/dispatch/temporary/undo.ts",
     "src/features/access/remove.ts",
     "src/features/canary/advance.ts",
+    "src/features/git/run/sync.ts",
   ]);
   assert.deepEqual(
     callers.filter((file) => !listed.has(file)),
@@ -52,6 +53,7 @@ test("only these files replace a stored request", () => {
     "src/dispatch/request/proposals.ts",
     "src/dispatch/request/transition.ts",
     "src/features/approval-service/issue.ts",
+    "src/features/git/run/record.ts",
   ]);
 });
 

@@ -13,25 +13,11 @@ import { ana, ben, eve } from "../support/test-env.ts";
 
 const env = await startCommitRuns({ delivery: "commit", sync: "manual" });
 const { repository, host, cluster } = env;
+await env.start();
 const done = /is done and verified/;
 const syncedRevision = () => textAt(env.app(), "status", "operationState", "operation", "sync", "revision");
 const isSync = (entry: Parameters<ReturnType<typeof isWriteTo>>[0]) =>
   isWriteTo("applications")(entry) && entry.userAgent.includes("request/");
-
-test("Guarantee (git): After kill -9, the bot finds its commit and makes no second one", async (t) => {
-  const bot = new CrashingBot(env, Date.now, {}, { BOT_PACE: "none" });
-  t.after(() => bot.end());
-  await bot.start();
-  const run = await env.ask();
-  host.beforeNext("commit", () => bot.kill());
-  await Promise.all([run.approve().catch(() => undefined), bot.gone()]);
-  bot.end();
-  const own = repository.get("main");
-  repository.push("main", { "README.md": "Later.\n" });
-  await env.start();
-  await run.says(done);
-  assert.deepEqual([run.writes(), syncedRevision(), env.image()], [["commit"], own.id, run.image]);
-});
 
 test("Guarantee (git): The bot syncs exactly its commit, once, after an audit event, also if the answer is lost", async () => {
   const run = await env.ask("coupons", "@all fixes #1 [skip ci]");
@@ -102,6 +88,22 @@ test("Guarantee (git): A request of a private incident gives its commit only its
   await approve(env, ben, card);
   await waitForCardText(env, card, done);
   assert.equal(repository.get("main").message, `Countersign request ${id}\n\nCountersign-Request: ${id}\n`);
+});
+
+test("Guarantee (git): After kill -9, the bot finds its commit and makes no second one", async (t) => {
+  const bot = new CrashingBot(env, Date.now, {}, { BOT_PACE: "none" });
+  t.after(() => bot.end());
+  await env.stopBot();
+  await bot.start();
+  const run = await env.ask();
+  host.beforeNext("commit", () => bot.kill());
+  await Promise.all([run.approve().catch(() => undefined), bot.gone()]);
+  bot.end();
+  const own = repository.get("main");
+  repository.push("main", { "README.md": "Later.\n" });
+  await env.start();
+  await run.says(done);
+  assert.deepEqual([run.writes(), syncedRevision(), env.image()], [["commit"], own.id, run.image]);
 });
 
 test("a failed sync fails the request, with its reason", async () => {

@@ -1,5 +1,6 @@
 // Follows a commit to the pods: merged, synced, rolled out. It goes on from the stored request, also after a crash.
 
+import { rolloutBlocker } from "../../../changes/drafts/rollout.ts";
 import type { GoalOutcome } from "../../../core/ports/clusters.ts";
 import { awaitsMerge } from "../../../core/records/request.ts";
 import { isRefusal } from "../../../core/refusal.ts";
@@ -28,9 +29,9 @@ export const followCommit: GoalWatcher<FeatureGoals["commit"]> = async (acting, 
   const difference = await formatDifference(acting, request);
   if (difference !== null) return { kind: "aborted", says: difference };
   const synced = `Commit ${shortId(progressOf(merged).landed?.id ?? "")} is synced`;
-  // That is the goal where Kubernetes replaces no pod, as in a paused rollout.
-  if (goal.afterwards.every(({ kind }) => kind === "present"))
-    return { kind: "aborted", says: `${synced}, but no rollout brings it to the pods.` };
+  const typed = run.change.objects[0]?.after;
+  const blocker = typed && goal.afterwards[0]?.kind === "present" ? rolloutBlocker(typed) : null;
+  if (blocker !== null) return { kind: "aborted", says: `${synced}, but the pods don't run it. ${blocker}` };
   return { kind: "reached", says: `${synced}: ${outcome.says}` };
 };
 
