@@ -35,6 +35,6 @@ export interface Manifests {
    * of that index; null for one that is not written there.
    */
   linesOf(text: string, index: number, fields: readonly string[]): Promise<readonly (number | null)[]>;
-  /** Where each value of each document stands. null if the text is no YAML, or beyond the limits. */
-  outline(text: string): Promise<readonly YamlNode[] | null>;
+  /** Where each value of each document stands. null if the text is no YAML. Refuses what is too large or too slow. */
+  outline(text: string): Promise<readonly YamlNode[] | null | Refusal>;
 }

@@ -43,10 +43,10 @@ export function openManifests(given: Partial<ManifestLimits> = {}): OpenManifest
       const lines = await inTurn<readonly (number | null)[]>({ text, limits, asked: { index, fields } });
       return isRefusal(lines) ? fields.map(() => null) : lines;
     },
-    async outline(text) {
-      if (weightOf(text) > limits.bytes) return null;
-      const documents = await inTurn<readonly YamlNode[] | null>({ text, limits, isOutline: true });
-      return isRefusal(documents) ? null : documents;
+    outline(text) {
+      const bytes = weightOf(text);
+      if (bytes > limits.bytes) return Promise.resolve(tooLarge(bytes, limits));
+      return inTurn<readonly YamlNode[] | null>({ text, limits, isOutline: true });
     },
     async close() {
       const open = worker;

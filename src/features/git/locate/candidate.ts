@@ -11,6 +11,8 @@ export interface Input extends Source {
   readonly isParents: boolean;
   /** A base that other environments may use, also some that the bot does not know. */
   readonly isBase: boolean;
+  /** Of a subchart's defaults: the key below which other values override them. */
+  readonly subchart?: string;
 }
 
 /**
@@ -18,10 +20,9 @@ export interface Input extends Source {
  * - `alias`: an alias stands there, and a value would replace it.
  * - `override`: a key or an entry that the app's own file lacks or leaves empty.
  * - `guess`: the same, with a key that most charts have.
- * - `common`: the value stands in Helm values that look common to several environments.
- * - `base`: it stands in a base. Only the configuration can choose it.
+ * - `base`: the value stands in a base, in common values or in a chart's defaults. Only the configuration can choose it.
  */
-const tiers = ["written", "alias", "override", "guess", "common", "base"] as const;
+const tiers = ["written", "alias", "override", "guess", "base"] as const;
 
 export interface Candidate {
   readonly input: Input;

@@ -4,10 +4,11 @@ import type { ConfiguredPlace } from "../../../core/ports/git.ts";
 import { byNarrowness, type Candidate, type Input } from "./candidate.ts";
 import type { Goal } from "./goal.ts";
 import { helmCandidates } from "./helm.ts";
+import { layersOf } from "./helm-layers.ts";
 import { parseImage } from "./image.ts";
 import { inPlaceCandidates, isFromVariable, namesakes, objectsIn, type Written } from "./in-place.ts";
 import { imageEntries, kustomizeOverrides } from "./kustomize.ts";
-import { dottedPath, leavesOf, nodeAt } from "./leaves.ts";
+import { dottedPath, leavesOf, nodeAt, textIn } from "./leaves.ts";
 import { likeOld } from "./matches.ts";
 import type { Search } from "./wanted.ts";
 
@@ -15,9 +16,7 @@ export function candidatesFor(inputs: readonly Input[], goal: Goal, search: Sear
   const { object } = search.app;
   const parents = inputs.filter(({ isParents }) => isParents).flatMap(objectsIn);
   const similar = namesakes(parents, textAt(object, "kind"), textAt(object, "metadata", "name"));
-  const exact = similar.filter(
-    ({ node }) => leavesOf(nodeAt(node, "metadata", "name"))[0]?.node.value === textAt(object, "metadata", "name"),
-  );
+  const exact = similar.filter(({ node }) => textIn(node, "metadata", "name") === textAt(object, "metadata", "name"));
   const definitions = exact.length > 0 ? exact : similar;
   const kustomizations = inputs
     .filter(({ role, isParents }) => role === "kustomization" && !isParents)
@@ -28,21 +27,11 @@ export function candidatesFor(inputs: readonly Input[], goal: Goal, search: Sear
   });
   return [
     ...[...specs, ...kustomizations].flatMap((one) => imageEntries(one, goal)),
-    ...helmCandidates(inputs, definitions, goal),
+    ...helmCandidates(layersOf(inputs, definitions), goal),
     ...inPlaceCandidates(inputs, goal, search),
     ...(isFromVariable(inputs, goal, search) ? [] : kustomizeOverrides(kustomizations, goal)),
   ].toSorted(byNarrowness);
 }
-
-export const placesFor = ({ places }: Search, goal: Goal): readonly ConfiguredPlace[] => {
-  const fitting = places.filter(
-    ({ value, container }) =>
-      value === goal.kind && (container === null || value === "replicas" || container === goal.item),
-  );
-  return fitting.some(({ container }) => container !== null)
-    ? fitting.filter(({ container }) => container !== null)
-    : fitting;
-};
 
 export function candidatesAtPlace(
   place: ConfiguredPlace,

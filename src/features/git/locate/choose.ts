@@ -4,16 +4,17 @@ import { automationAt } from "./automation.ts";
 import { byNarrowness, type Candidate } from "./candidate.ts";
 import { splicesFor } from "./edit.ts";
 import type { Goal } from "./goal.ts";
-import { type Proof, prove, type Trial } from "./prove.ts";
+import { type Proved, prove, type Trial } from "./prove.ts";
 import { automated, type Rejected, severalPlaces } from "./refusals.ts";
 import type { Renders } from "./renders.ts";
 import { type Edits, withEdit } from "./sources.ts";
+import type { Search } from "./wanted.ts";
 
 export interface Chosen {
   readonly kind: "chosen";
   readonly candidate: Candidate;
   readonly edits: Edits;
-  readonly proof: Extract<Proof, { kind: "proved" }>;
+  readonly proof: Proved;
 }
 
 export interface Choice {
@@ -56,13 +57,25 @@ export async function choose(
     tried.add(key);
     const edits = withEdit(trial.edits, input, splices);
     const proof = await prove(renders, { ...trial, edits });
-    const automation = proof.kind === "proved" || proof.setsField ? automationAt(candidate, goal) : null;
-    if (automation !== null) return automated(renders.search, goal, automation, candidate);
+    const automation =
+      proof.kind === "proved" || proof.setsField ? checkAutomation(renders.search, candidate, choice) : null;
+    if (automation !== null) return automation;
     if (proof.kind === "failed") rejected.push({ candidate, says: proof.says, setsField: proof.setsField });
     else if (chosen !== null) return severalPlaces(renders.search, goal, [chosen.candidate, candidate]);
     else chosen = { kind: "chosen", candidate, edits, proof };
   }
   return chosen ?? { kind: "none", rejected };
+}
+
+/** An override would not be reverted, but it would turn the automation off without a word. */
+function checkAutomation(search: Search, candidate: Candidate, { goal, candidates }: Choice): Refusal | null {
+  const isOverride = candidate.tier === "override" || candidate.tier === "guess";
+  const overridden = isOverride ? candidates.filter(({ tier }) => tier === "base") : [];
+  for (const one of [candidate, ...overridden]) {
+    const by = automationAt(one, goal);
+    if (by !== null) return automated(search, goal, by, one);
+  }
+  return null;
 }
 
 /** Of equal candidates in different files, the first is in the narrower file. */

@@ -1,9 +1,11 @@
 // Describes one field that must change, and rates how well a place's names fit it.
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { ConfiguredPlace } from "../../../core/ports/git.ts";
 import { quantity } from "../../../kubernetes/quantity.ts";
+import { parseImage } from "./image.ts";
 import type { Path } from "./leaves.ts";
-import type { WantedField } from "./wanted.ts";
+import type { Search, WantedField } from "./wanted.ts";
 
 export interface Goal extends WantedField {
   readonly kind: "image" | "replicas" | "other";
@@ -26,6 +28,22 @@ export function goalOf(field: WantedField, workload: KubeObject): Goal {
     item: field.path.findLast((step) => typeof step === "object")?.name ?? null,
     names: [textAt(workload, "metadata", "name"), ...labels.filter(Boolean)],
   };
+}
+
+/** What a file has in it if it sets the field. */
+export function soughtText({ kind, current }: Goal): string {
+  const text = String(current ?? "");
+  const { tag, digest } = parseImage(text);
+  return kind === "replicas" ? "replica" : kind === "image" ? tag.replace(/^v/, "") || digest || text : text;
+}
+
+/** A place for this container comes before one for any. */
+export function placesFor({ places }: Search, goal: Goal): readonly ConfiguredPlace[] {
+  const fitting = places.filter(({ value }) => value === goal.kind);
+  const named = fitting.filter(
+    ({ container }) => container !== null && (goal.kind === "replicas" || container === goal.item),
+  );
+  return named.length > 0 ? named : fitting.filter(({ container }) => container === null);
 }
 
 export function pathIn(object: KubeObject, field: WantedField): Path {

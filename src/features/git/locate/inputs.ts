@@ -1,93 +1,89 @@
-// Reads the files of the app and its parent that may hold a field's value, and says which of them are bases.
-import { basename, dirname, join } from "node:path/posix";
+// Reads the files of an app, or of its parent, that may hold a field's value.
+import { readdir } from "node:fs/promises";
+import { join } from "node:path/posix";
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { textAt } from "../../../core/json/json.ts";
 import type { RenderInput } from "../../../core/ports/rendering.ts";
-import { isRefusal } from "../../../core/refusal.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { baseTest } from "./bases.ts";
 import type { Input } from "./candidate.ts";
-import type { Goal } from "./goal.ts";
-import { parseImage } from "./image.ts";
-import { filesIn, foldersOf, isWithin } from "./readers.ts";
+import { type Goal, placesFor, soughtText } from "./goal.ts";
+import { itemsIn, textIn } from "./leaves.ts";
+import { reads } from "./readers.ts";
 import type { Renders } from "./renders.ts";
-import { type Edits, readInTree, readSource } from "./sources.ts";
-import type { AppInCluster } from "./wanted.ts";
+import { type Edits, readSource } from "./sources.ts";
+import type { AppInCluster, Search } from "./wanted.ts";
 
+type Listed = RenderInput & Pick<Input, "subchart">;
+
+/** Narrowest first. None if the renderer can't list them. */
 export async function readInputs(
   renders: Renders,
   app: AppInCluster,
   goal: Goal,
   edits: Edits,
-): Promise<readonly Input[]> {
+): Promise<readonly Input[] | Refusal> {
   const { search } = renders;
   const listed = await renders.inputs(app);
   if (isRefusal(listed)) return [];
   const isParents = app === search.parent;
-  const current = String(goal.current ?? "");
-  const value =
-    goal.kind === "image" ? parseImage(current).tag || current : goal.kind === "replicas" ? "replica" : current;
-  const definitions = [search.app.object, ...search.app.related].map((object) => textAt(object, "metadata", "name"));
-  const inManifests = isParents ? [textAt(search.app.object, "kind"), ...definitions] : [search.workload.kind];
-  const files = listed.filter(({ role }) => role !== "folder");
-  const inputs = await mapConcurrently(files, 8, async ({ path, role }) => {
-    const needles =
-      role === "manifest"
-        ? files.length > 50 && isParents
-          ? definitions
-          : inManifests
-        : role === "other"
-          ? [value]
-          : [""];
-    const source = await readSource(search, path, edits, needles);
-    return source === null ? [] : [{ ...source, role, isParents }];
+  const subcharts = isParents ? [] : await subchartDefaults(search, listed);
+  if (isRefusal(subcharts)) return subcharts;
+  const known = listed.filter(({ path, role }) => role !== "folder" && !subcharts.some((one) => one.path === path));
+  const configured = placesFor(search, goal).map(({ file }) => file);
+  const further = configured.filter(
+    (file) => reads(listed, file) && ![...known, ...subcharts].some(({ path }) => path === file),
+  );
+  const files: readonly Listed[] = [
+    ...known,
+    ...subcharts,
+    ...further.map((path) => ({ path, role: "other" as const })),
+  ];
+  const isBase = await baseTest(search.trees[0].directory, app, listed);
+  const inputs = await mapConcurrently(files, 8, async (file): Promise<readonly Input[] | Refusal> => {
+    const needles = configured.includes(file.path)
+      ? [""]
+      : isParents
+        ? parentNeedles(search, file, goal)
+        : ownNeedles(search, file, goal);
+    const source = await readSource(search, file.path, edits, needles);
+    if (source === null || isRefusal(source)) return source ?? [];
+    return [{ ...file, ...source, locked: source.locked ?? checkChartIsRead(app), isParents, isBase: isBase(file) }];
   });
-  const isShared = await sharedBy(search.trees[0].directory, listed, foldersOf(app));
-  return inputs.flat().map((input) => ({ ...input, isBase: isShared(input) }));
+  return inputs.find(isRefusal) ?? inputs.flatMap((one) => (isRefusal(one) ? [] : one));
 }
 
-const baseName = /(^|\/)_?(bases?|common|shared|defaults?)(\/|$)/i;
-const isKustomization = (path: string): boolean => /^kustomization(\.ya?ml)?$/i.test(basename(path));
-
-/**
- * Outside the app's folder, only an overlay that no other kustomization includes is the app's own.
- * The repository is asked and not the clusters, because the bot may not know every environment.
- */
-async function sharedBy(
-  directory: string,
-  listed: readonly RenderInput[],
-  folders: readonly string[],
-): Promise<(input: RenderInput) => boolean> {
-  const folderOf = (path: string) => folders.find((folder) => isWithin(path, folder));
-  const isNamedBase = (path: string) => baseName.test(dirname(path).slice(folderOf(path)?.replace(/^\.$/, "").length));
-  const ours = listed.filter(({ role }) => role === "kustomization").map(({ path }) => path);
-  const outside = ours.filter((path) => folderOf(path) === undefined && !isNamedBase(path));
-  const included = outside.length === 0 ? [] : await includedByOthers(directory, ours);
-  const overlays = outside.map(dirname).filter((folder) => !included.includes(folder));
-  return ({ path, role }) => {
-    if (ours.length === 0 || role === "values" || role === "defaults") return false;
-    if (folderOf(path) !== undefined) return isNamedBase(path);
-    return (
-      role === "manifest" ||
-      included.includes(path) ||
-      !overlays.some((folder) => isWithin(path, folder)) ||
-      included.includes(dirname(path))
-    );
-  };
+function ownNeedles({ workload }: Search, { role }: RenderInput, goal: Goal): readonly string[] {
+  if (role === "manifest") return [workload.kind];
+  return role === "patch" || role === "other" ? [workload.kind, soughtText(goal)] : [""];
 }
 
-/** What the other kustomizations of the repository include, also by way of ours. */
-async function includedByOthers(directory: string, ours: readonly string[]): Promise<readonly string[]> {
-  const entriesOf = async (path: string) => {
-    const text = (await readInTree(directory, path))?.bytes.toString("utf8") ?? "";
-    return (text.replaceAll(/#.*/g, "").match(/[\w./@+-]+/g) ?? [])
-      .map((word) => join(dirname(path), word).replace(/\/$/, ""))
-      .filter((one) => one !== dirname(path));
-  };
-  const others = (await filesIn(directory, ".")).filter((path) => isKustomization(path) && !ours.includes(path));
-  const included = new Set((await mapConcurrently(others, 8, entriesOf)).flat());
-  const byFolder = new Map(ours.map((path) => [dirname(path), path]));
-  for (const folder of included) {
-    const path = byFolder.get(folder);
-    if (path !== undefined) for (const entry of await entriesOf(path)) included.add(entry);
-  }
-  return [...included];
+/** A parent may have a file for each of hundreds of apps. */
+function parentNeedles({ app }: Search, { role }: RenderInput, goal: Goal): readonly string[] {
+  const names = [app.object, ...app.related].map((object) => textAt(object, "metadata", "name"));
+  return role === "manifest" ? names : [...names, soughtText(goal)];
+}
+
+/** By default, Flux packs a chart and its values files again only when its version changes. */
+function checkChartIsRead({ object }: AppInCluster): string | null {
+  const strategy = textAt(object, "spec", "chart", "spec", "reconcileStrategy");
+  const isByVersion = textAt(object, "kind") === "HelmRelease" && strategy !== "Revision";
+  return isByVersion ? "reaches the cluster only with a new version of the chart" : null;
+}
+
+/** The values.yaml of each subchart in the repository, with the key below which other values override it. */
+async function subchartDefaults(search: Search, listed: readonly RenderInput[]): Promise<readonly Listed[] | Refusal> {
+  const folder = listed.find(({ role }) => role === "folder")?.path;
+  const chart = folder === undefined ? null : await readSource(search, join(folder, "Chart.yaml"), new Map(), [""]);
+  if (folder === undefined || chart === null || isRefusal(chart)) return isRefusal(chart) ? chart : [];
+  const dependencies = itemsIn(chart.documents[0], "dependencies");
+  const vendored = await readdir(join(search.trees[0].directory, folder, "charts")).catch(() => []);
+  const undeclared = vendored.toSorted().filter((name) => !dependencies.some((one) => textIn(one, "name") === name));
+  const declared = dependencies.map((one) => {
+    const [name, url] = [textIn(one, "name"), textIn(one, "repository")];
+    const isOutside = url.startsWith("file://") && !vendored.some((found) => found === name);
+    return [isOutside ? url.slice("file://".length) : `charts/${name}`, textIn(one, "alias") || name] as const;
+  });
+  const all = [...declared, ...undeclared.map((name) => [`charts/${name}`, name] as const)];
+  return all.map(([path, subchart]) => ({ path: join(folder, path, "values.yaml"), role: "defaults", subchart }));
 }

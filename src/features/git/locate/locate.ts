@@ -1,19 +1,20 @@
 // Finds where a workload's fields are written in a repository, and proves the edit by rendering it.
-import { at } from "../../../core/json/json.ts";
+import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { FileChange } from "../../../core/records/git.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { maskFields } from "../../../core/secrets/secret-fields.ts";
 import { redactedMask } from "../../../core/secrets/secrets.ts";
 import { automationOfApp } from "./automation.ts";
-import { candidatesAtPlace, candidatesFor, placesFor } from "./candidates.ts";
+import { candidatesAtPlace, candidatesFor } from "./candidates.ts";
 import { type Chosen, choose } from "./choose.ts";
 import { isNamed } from "./compare.ts";
+import { appInGit, isInDefinition } from "./definitions.ts";
 import { fileChange } from "./file-change.ts";
-import { type Goal, goalOf, hasValue, valueIn } from "./goal.ts";
-import { parseImage } from "./image.ts";
+import { type Goal, goalOf, hasValue, placesFor, valueIn } from "./goal.ts";
 import { readInputs } from "./inputs.ts";
-import { appInGit, type Trial } from "./prove.ts";
-import { alreadySo, automated, noPlace, notRendered, renderFailed } from "./refusals.ts";
+import type { Trial } from "./prove.ts";
+import { alreadySo, automated, autoscaled, noPlace, notRendered, renderFailed } from "./refusals.ts";
 import { openRenders, type Renders } from "./renders.ts";
 import type { AppInCluster, Located, Search } from "./wanted.ts";
 
@@ -35,11 +36,14 @@ export async function locate(search: Search): Promise<Located | Refusal> {
   }
   if (last === null) return alreadySo(search);
   const hidden = [original, last.proof.workload].flatMap((workload) => secretFields(workload, search));
-  const edited = [...last.edits.values()].toSorted((a, b) => (a.before.path < b.before.path ? -1 : 1));
-  const files = edited.map(async (file) =>
-    fileChange(file, (await search.manifests.outline(file.text)) ?? file.before.documents, hidden),
-  );
-  return { files: await Promise.all(files), renders: last.proof.renders };
+  const files: FileChange[] = [];
+  for (const file of last.edits.values()) {
+    const after = await search.manifests.outline(file.text);
+    if (isRefusal(after)) return after;
+    if (after === null) throw new Error("an edit that renders has left a file that is no YAML");
+    files.push(fileChange(file, after, hidden));
+  }
+  return { files, renders: last.proof.renders };
 }
 
 async function workloadInGit(renders: Renders): Promise<KubeObject | Refusal> {
@@ -63,8 +67,12 @@ async function changeField(renders: Renders, goal: Goal, trial: Trial): Promise<
   const { app, parent } = search;
   const automation = automationOfApp(app, goal);
   if (automation !== null) return automated(search, goal, automation, null);
+  if (goal.kind === "replicas" && goal.current === undefined && (await hasAutoscaler(renders)))
+    return autoscaled(search);
   const read = await Promise.all([parent ?? [], app].flat().map((one) => readInputs(renders, one, goal, trial.edits)));
-  const inputs = read.flat();
+  const unread = read.find(isRefusal);
+  if (unread !== undefined) return unread;
+  const inputs = read.flatMap((one) => (isRefusal(one) ? [] : one));
   const found = candidatesFor(inputs, goal, search);
   const places = placesFor(search, goal);
   const isAtPlace = places.length > 0;
@@ -80,12 +88,12 @@ async function changeField(renders: Renders, goal: Goal, trial: Trial): Promise<
   return noPlace(search, goal, result.rejected, notes.filter(Boolean).join(" "));
 }
 
-/** Whether the Application, Kustomization or HelmRelease, or a ConfigMap of it, seems to hold the value. */
-function isInDefinition({ object, related }: AppInCluster, goal: Goal): boolean {
-  const text = JSON.stringify([at(object, "spec"), ...related.map((one) => at(one, "data"))]);
-  if (goal.kind === "replicas") return /replica/i.test(text);
-  const current = String(goal.current);
-  return text.includes(goal.kind === "image" ? parseImage(current).version || current : current);
+async function hasAutoscaler({ search, before }: Renders): Promise<boolean> {
+  const objects = await before(search.app);
+  return (
+    !isRefusal(objects) &&
+    objects.some((object) => textAt(object, "spec", "scaleTargetRef", "name") === search.workload.name)
+  );
 }
 
 /** A value can have a secret name in the workload and a harmless one in the file. */

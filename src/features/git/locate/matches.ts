@@ -47,6 +47,8 @@ function imageMatch(leaf: Leaf, keys: ImageKeys, goal: Goal): Found | null {
     (text === current ? keyOf(leaf) !== "name" || text !== from.name : from.version !== "")
   ) {
     const ending = newEnding(current, wanted, text);
+    const isRenamed = leaf.path.at(-2) === "images" && typeof leaf.path.at(-1) === "number" && from.name !== to.name;
+    if (isRenamed) return only(leaf, `${from.name}=${wanted}`, 4);
     return ending === null ? null : only(leaf, ending, 4);
   }
   // Argo CD's `kustomize.images` has `OLD=NEW`.

@@ -29,18 +29,20 @@ export function foldersOf(app: RenderedApp): readonly string[] {
     .map((source) => cleaned(textAt(source, "path")));
 }
 
+/** Every word of the definition that looks like a path, from the root and from the app's folders. It ends before a variable. */
+export function pathsNamedBy(app: RenderedApp): readonly string[] {
+  const words = JSON.stringify(at(app.object, "spec") ?? null).match(/[\w$./@+{}-]+/g) ?? [];
+  const paths = words.filter((word) => /\w.*\/|\/.*\w|\.(ya?ml|json)$/.test(word) && !word.startsWith("//"));
+  const fixed = paths.map((word) => word.replace(/^\$[\w-]+\//, "/").replace(/[^/]*[${].*/, ""));
+  return fixed.flatMap((word) =>
+    [...(word === "" ? [] : ["."]), ...foldersOf(app)].map((folder) => cleaned(join(folder, word))),
+  );
+}
+
 /** All that the app can reach: its folders, the paths in its definition, and every `../` and link in those, to any depth. */
 export async function possibleInputs(directory: string, app: RenderedApp): Promise<readonly RenderInput[]> {
-  const folders = foldersOf(app);
-  const words = JSON.stringify(at(app.object, "spec") ?? null).match(/[\w$./-]+/g) ?? [];
-  const named = words
-    .filter((word) => /\w.*\/|\/.*\w|\.ya?ml$/.test(word) && !word.startsWith("//"))
-    .map((word) => word.replace(/^\$[\w-]+/, ""));
-  const start = [
-    ...folders,
-    ...named.flatMap((word) => [".", ...folders].map((folder) => cleaned(join(folder, word)))),
-  ];
-  return (await reachedFrom(directory, start)).map((path) => ({ path, role: "folder" }));
+  const reached = await reachedFrom(directory, [...foldersOf(app), ...pathsNamedBy(app)]);
+  return reached.map((path) => ({ path, role: "folder" }));
 }
 
 const maxFiles = 5_000;

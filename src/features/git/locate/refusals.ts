@@ -37,6 +37,13 @@ function hintFor(goal: Goal): string {
 export const alreadySo = (search: Search): Refusal =>
   refuse("already-so", `Git already has this for ${workloadName(search)}.`, "If the cluster differs, sync the app.");
 
+export const autoscaled = (search: Search): Refusal =>
+  refuse(
+    "no-place-in-git",
+    `Git leaves the replicas of ${workloadName(search)} to an autoscaler.`,
+    "Change the autoscaler's limits in the repository.",
+  );
+
 export function notRendered(search: Search, count: number): Refusal {
   const says = count === 0 ? "does not render" : "renders more than one";
   const message = `The app ${says} ${workloadName(search)} from the head of its branch.`;
@@ -76,7 +83,7 @@ export function severalPlaces(search: Search, goal: Goal, both: readonly Candida
 
 export function automated(search: Search, goal: Goal, by: string, candidate: Candidate | null): Refusal {
   const where = candidate === null ? "" : ` in ${placeName(candidate, search)}`;
-  const message = `${by} sets ${fieldName(goal, search)}${where}, and would revert a commit.`;
+  const message = `${by} sets ${fieldName(goal, search)}${where}. A commit would work against it.`;
   return refuse(
     "owner-reverts",
     message,

@@ -1,4 +1,4 @@
-// Runs the renderer for one search, and keeps what does not depend on an edit.
+// Runs the renderer for one search, and makes no render twice by accident.
 import { memoizeWeak } from "../../../core/async/memoize.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { RenderInput, RenderJob } from "../../../core/ports/rendering.ts";
@@ -24,6 +24,10 @@ export function openRenders(search: Search): Renders {
   const { renderer, trees } = search;
   const job = (app: AppInCluster): RenderJob => ({ app, trees, cluster: app.cluster });
   const inputs = memoizeWeak((app: AppInCluster) => renderer.inputs(job(app)));
+  const withEdits = memoizeWeak((edits: Edits) => {
+    const edited = new Map([...edits].map(([path, { text }]) => [path, text]));
+    return memoizeWeak((app: AppInCluster) => renderer.render({ ...job(app), edited }));
+  });
   return {
     search,
     inputs,
@@ -33,7 +37,6 @@ export function openRenders(search: Search): Renders {
     }),
     before: memoizeWeak((app: AppInCluster) => renderer.render(job(app))),
     again: memoizeWeak((app: AppInCluster) => renderer.render(job(app))),
-    after: (app, edits) =>
-      renderer.render({ ...job(app), edited: new Map([...edits].map(([path, { text }]) => [path, text])) }),
+    after: (app, edits) => withEdits(edits)(app),
   };
 }

@@ -4,6 +4,7 @@ import { readFile, realpath, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import { applySplices, type Splice } from "../../../core/records/git.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { nodeAt, textIn } from "./leaves.ts";
 import type { Search } from "./wanted.ts";
 
@@ -38,18 +39,19 @@ export async function readInTree(directory: string, path: string): Promise<{ byt
   }
 }
 
-/** Parsing costs most, so a file that lacks all of `needles` is left out. */
+/** Parsing costs most, so a file with none of `needles` gives null, as does one that is no YAML. */
 export async function readSource(
   search: Search,
   path: string,
   edits: Edits,
   needles: readonly string[],
-): Promise<Source | null> {
+): Promise<Source | null | Refusal> {
   const file = await readInTree(search.trees[0].directory, path);
   const text = edits.get(path)?.text ?? file?.bytes.toString("utf8") ?? "";
-  if (file === null || !needles.some((needle) => text.includes(needle))) return null;
+  const lowerCase = text.toLowerCase();
+  if (file === null || !needles.some((needle) => lowerCase.includes(needle.toLowerCase()))) return null;
   const documents = await search.manifests.outline(text);
-  if (documents === null) return null;
+  if (documents === null || isRefusal(documents)) return documents;
   const reasons = [
     documents.some(isEncrypted) && "is encrypted",
     file.realPath !== path && "is a link",

@@ -1,0 +1,50 @@
+// Says which of an app's files are bases. It asks the repository, because the bot may not know every environment.
+import { basename, dirname, join } from "node:path/posix";
+import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
+import type { RenderedApp, RenderInput } from "../../../core/ports/rendering.ts";
+import { filesIn, foldersOf, isWithin, pathsNamedBy } from "./readers.ts";
+import { readInTree } from "./sources.ts";
+
+const baseName = /(^|\/)_?(bases?|common|shared|defaults?)(\/|$)/i;
+const isKustomization = (path: string): boolean => /^kustomization(\.ya?ml)?$/i.test(basename(path));
+
+/** Outside the app's folder, only an overlay that no other kustomization includes is the app's own. */
+export async function baseTest(
+  directory: string,
+  app: RenderedApp,
+  listed: readonly RenderInput[],
+): Promise<(input: RenderInput) => boolean> {
+  const folders = foldersOf(app);
+  const folderOf = (path: string) => folders.find((folder) => isWithin(path, folder));
+  const isNamedBase = (path: string) => baseName.test(dirname(path).slice(folderOf(path)?.replace(/^\.$/, "").length));
+  const ours = listed.filter(({ role }) => role === "kustomization").map(({ path }) => path);
+  const outside = ours.filter((path) => folderOf(path) === undefined && !isNamedBase(path));
+  const included = outside.length === 0 ? new Set() : await includedByOthers(directory, ours);
+  const overlays = outside.map(dirname).filter((folder) => !included.has(folder));
+  const named = pathsNamedBy(app);
+  return ({ path, role }) => {
+    if (role === "defaults") return false;
+    // A values file that the app does not name is the target of a link.
+    if (role === "values") return !named.includes(path) && !JSON.stringify(app.object.spec).includes("ARGOCD_");
+    if (folderOf(path) !== undefined) return ours.length > 0 && isNamedBase(path);
+    const isInOverlay = overlays.some((folder) => isWithin(path, folder)) && !isNamedBase(path);
+    return !isInOverlay || role === "manifest" || included.has(path) || included.has(dirname(path));
+  };
+}
+
+/** What the other kustomizations of the repository include, also by way of ours. */
+async function includedByOthers(directory: string, ours: readonly string[]): Promise<ReadonlySet<string>> {
+  const entriesOf = async (path: string) => {
+    const text = (await readInTree(directory, path))?.bytes.toString("utf8") ?? "";
+    const words = text.replaceAll(/#.*/g, "").match(/[\w./@+-]+/g) ?? [];
+    return words.map((word) => join(dirname(path), word).replace(/\/$/, "")).filter((one) => one !== dirname(path));
+  };
+  const others = (await filesIn(directory, ".")).filter((path) => isKustomization(path) && !ours.includes(path));
+  const included = new Set((await mapConcurrently(others, 8, entriesOf)).flat());
+  const byFolder = new Map(ours.map((path) => [dirname(path), path]));
+  for (const folder of included) {
+    const path = byFolder.get(folder);
+    if (path !== undefined) for (const entry of await entriesOf(path)) included.add(entry);
+  }
+  return included;
+}

@@ -1,0 +1,50 @@
+// Reads an app's definition, which is its Application, Kustomization or HelmRelease, from what its parent renders.
+import { memoizeWeak } from "../../../core/async/memoize.ts";
+import { at, textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { differences, identityOf, isNamed } from "./compare.ts";
+import { type Goal, soughtText } from "./goal.ts";
+import type { Rendered, Renders } from "./renders.ts";
+import type { AppInCluster } from "./wanted.ts";
+
+const partsOf = ({ object, related }: AppInCluster): readonly KubeObject[] => [object, ...related];
+
+export const isPartOf = (app: AppInCluster, object: KubeObject): boolean =>
+  partsOf(app).some((part) => isNamed(object, identityOf(part)));
+
+/** What such an app would deploy after a change is not rendered. */
+export const definesApp = (object: KubeObject, known: readonly AppInCluster[]): boolean =>
+  /^(Application|ApplicationSet|Kustomization|HelmRelease)$/.test(textAt(object, "kind")) ||
+  known.some((app) => isPartOf(app, object));
+
+/** The app as its parent's files define it, which the cluster may not have yet. null if they don't. */
+export const appInGit: (renders: Renders) => Promise<AppInCluster | null> = memoizeWeak(
+  async ({ search, before }: Renders) =>
+    search.parent === null ? null : definedBy(await before(search.parent), search.app),
+);
+
+export function definedBy(parent: Rendered, app: AppInCluster): AppInCluster | null {
+  if (isRefusal(parent)) return null;
+  // The status says which version of a chart is in use, and which tool renders a source.
+  const inGit = (live: KubeObject): KubeObject | undefined => {
+    const found = parent.find((object) => isNamed(object, identityOf(live)));
+    return found === undefined || live.status === undefined ? found : { ...found, status: live.status };
+  };
+  const object = inGit(app.object);
+  return object === undefined ? null : { ...app, object, related: app.related.map((live) => inGit(live) ?? live) };
+}
+
+const settings: readonly unknown[] = "metadata helm kustomize values images patches postBuild postRenderers data".split(
+  " ",
+);
+
+/** A chart's version often equals the image's tag, but another version of the chart is not what was asked for. */
+export const changesOnlySettings = (old: AppInCluster, now: AppInCluster): boolean =>
+  differences(partsOf(old), partsOf(now)).every((path) => path.some((step) => settings.includes(step)));
+
+/** Whether the definition, or a ConfigMap of it, seems to hold the value. */
+export function isInDefinition({ object, related }: AppInCluster, goal: Goal): boolean {
+  const text = JSON.stringify([at(object, "spec"), ...related.map((one) => at(one, "data"))]);
+  return text.toLowerCase().includes(soughtText(goal).toLowerCase());
+}

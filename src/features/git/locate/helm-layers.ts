@@ -1,0 +1,102 @@
+// Lists the sets of Helm values that an app has, the one that wins first, and says which are the app's own.
+import { basename, dirname } from "node:path/posix";
+import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
+import { below, type Input } from "./candidate.ts";
+import type { Assignment } from "./edit.ts";
+import type { Written } from "./in-place.ts";
+import { itemsIn, type Leaf, leavesOf, nodeAt, type Path, textIn } from "./leaves.ts";
+import { isWithin } from "./readers.ts";
+
+/** One set of values: a file, or the values or parameters in the app's definition. */
+export interface Layer {
+  readonly input: Input;
+  readonly document: YamlNode | undefined;
+  readonly leaves: readonly Leaf[];
+  /** From paths among the values to paths in the document. */
+  readonly place: (all: readonly Assignment[]) => readonly Assignment[];
+  readonly isOwn: boolean;
+}
+
+/** `definitions`: the Application or HelmRelease in the parent's files, and patches of it. */
+export function layersOf(inputs: readonly Input[], definitions: readonly Written[]): readonly Layer[] {
+  const files = inputs.filter(({ role, isParents }) => !isParents && (role === "values" || role === "defaults"));
+  const inline = definitions.flatMap((one) => inlineLayers(one, files));
+  const own = ownFiles(files, inline);
+  const inFiles = files.map((input): Layer => {
+    const [document] = input.documents;
+    const prefix = input.subchart === undefined ? [] : [input.subchart];
+    return {
+      input,
+      document,
+      leaves: leavesOf(document, prefix, prefix),
+      place: (all) => all.map(({ path, value }) => ({ path: path.slice(prefix.length), value })),
+      isOwn: own.includes(input),
+    };
+  });
+  return [...inline, ...inFiles];
+}
+
+const commonName = /(^|[/._-])(common|base|globals?|defaults?|shared)(\/[^/]*|[._-][^/]*)$/i;
+
+/** The last values file, and those in its folder that are no wider: `values.yaml` is wider than `values-prod.yaml`. */
+function ownFiles(files: readonly Input[], inline: readonly Layer[]): readonly Input[] {
+  const given = files.filter(({ role }) => role === "values");
+  // Without values of its own, the chart's defaults are all that an app has.
+  if (given.length === 0)
+    return inline.some(({ leaves }) => leaves.length > 0) ? [] : files.filter(({ subchart }) => subchart === undefined);
+  const usable = given.filter(({ locked, isBase, path }) => locked === null && !isBase && !commonName.test(path));
+  const last = usable[0]?.path ?? "";
+  const isWider = (path: string) => /^values\.ya?ml$/.test(basename(path)) && !basename(last).startsWith("secret");
+  return usable.filter(({ path }) => path === last || (isWithin(path, dirname(last)) && !isWider(path)));
+}
+
+function inlineLayers({ input, document, prefix, node }: Written, files: readonly Input[]): readonly Layer[] {
+  const values = (...path: Path): Layer => ({
+    input,
+    document,
+    isOwn: !input.isBase,
+    leaves: leavesOf(nodeAt(node, ...path)),
+    place: (all) => below([...prefix, ...path], all),
+  });
+  if (textIn(node, "kind") === "HelmRelease") return [values("spec", "values")];
+  const sources: readonly Path[] = [
+    ["spec", "source"],
+    ...itemsIn(node, "spec", "sources").map((_, index) => ["spec", "sources", index]),
+  ];
+  return sources.flatMap((source) => {
+    const helm = [...source, "helm"];
+    const has = (key: string) => nodeAt(node, ...helm, key) !== undefined;
+    const isChart =
+      textIn(node, ...source, "chart") !== "" || (files.length > 0 && textIn(node, ...source, "path") !== "");
+    if (nodeAt(node, ...helm) === undefined && !isChart) return [];
+    // Argo CD ignores `values` where there is a `valuesObject`.
+    const inline = values(...helm, has("values") && !has("valuesObject") ? "values" : "valuesObject");
+    if (!has("parameters")) return [inline];
+    const parameters = {
+      ...inline,
+      ...parameterLayer(itemsIn(node, ...helm, "parameters"), [...prefix, ...helm, "parameters"]),
+    };
+    return has("values") || has("valuesObject") ? [parameters, inline] : [parameters];
+  });
+}
+
+function parameterLayer(items: readonly YamlNode[], prefix: Path): Pick<Layer, "leaves" | "place"> {
+  const names = items.map((item) => textIn(item, "name"));
+  const place = ({ path, value }: Assignment, count: number): readonly Assignment[] => {
+    const index = names.indexOf(path.join("."));
+    const named = index === -1 ? [{ path: ["name"], value: path.join(".") }] : [];
+    // A parameter is a text. Without `forceString`, Helm makes a number of a tag such as 123.
+    const forced =
+      index === -1 && typeof value === "string" && /^\d+$/.test(value) ? [{ path: ["forceString"], value: true }] : [];
+    return below(
+      [...prefix, index === -1 ? items.length + count : index],
+      [...named, ...forced, { path: ["value"], value: String(value ?? "") }],
+    );
+  };
+  return {
+    leaves: items.flatMap((item, index) =>
+      leavesOf(nodeAt(item, "value"), names[index]?.split("."), names[index]?.split(".")),
+    ),
+    place: (all) => all.flatMap(place),
+  };
+}
