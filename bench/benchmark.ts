@@ -52,6 +52,11 @@ export const benchmarks: readonly Benchmark[] = [
     load: async () => (await import("./helm.ts")).measure,
   },
   {
+    name: "git-planning",
+    summary: "finding and proving an edit among 500 apps and 10,000 files, against two renders by hand and a tenth",
+    load: async () => (await import("./git-planning.ts")).measure,
+  },
+  {
     name: "operators",
     hasGuard: true,
     summary: "get resource with 1,000 resources of 50 operators against the bare NATS queries, and against a tenth",

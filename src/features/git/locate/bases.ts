@@ -35,7 +35,7 @@ export async function baseTest(
 /** What the other kustomizations of the repository include, also by way of ours. */
 async function includedByOthers(directory: string, ours: readonly string[]): Promise<ReadonlySet<string>> {
   const entriesOf = async (path: string) => {
-    const text = (await readInTree(directory, path))?.bytes.toString("utf8") ?? "";
+    const text = (await readInTree(directory, path))?.toString("utf8") ?? "";
     const words = text.replaceAll(/#.*/g, "").match(/[\w./@+-]+/g) ?? [];
     return words.map((word) => join(dirname(path), word).replace(/\/$/, "")).filter((one) => one !== dirname(path));
   };

@@ -15,6 +15,8 @@ export interface Input extends Source {
   readonly subchart?: string;
 }
 
+export const isValues = ({ role }: Pick<Input, "role">): boolean => role === "values" || role === "defaults";
+
 /**
  * - `written`: the value stands there.
  * - `alias`: an alias stands there, and a value would replace it.

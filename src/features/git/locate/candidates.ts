@@ -4,7 +4,7 @@ import type { ConfiguredPlace } from "../../../core/ports/git.ts";
 import { byNarrowness, type Candidate, type Input } from "./candidate.ts";
 import type { Goal } from "./goal.ts";
 import { helmCandidates } from "./helm.ts";
-import { layersOf } from "./helm-layers.ts";
+import { layersOf, withParentsBases } from "./helm-layers.ts";
 import { parseImage } from "./image.ts";
 import { inPlaceCandidates, isFromVariable, namesakes, objectsIn, type Written } from "./in-place.ts";
 import { imageEntries, kustomizeOverrides } from "./kustomize.ts";
@@ -28,7 +28,7 @@ export function candidatesFor(inputs: readonly Input[], goal: Goal, search: Sear
   return [
     ...[...specs, ...kustomizations].flatMap((one) => imageEntries(one, goal)),
     ...helmCandidates(layersOf(inputs, definitions), goal),
-    ...inPlaceCandidates(inputs, goal, search),
+    ...inPlaceCandidates(withParentsBases(inputs), goal, search),
     ...(isFromVariable(inputs, goal, search) ? [] : kustomizeOverrides(kustomizations, goal)),
   ].toSorted(byNarrowness);
 }

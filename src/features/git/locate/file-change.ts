@@ -23,7 +23,9 @@ export function fileChange(file: EditedFile, after: readonly YamlNode[], hidden:
     const removed = linesIn(before.text, hunk.before);
     const added = linesIn(text, hunk.after);
     // Lines are added and removed at the end of a line that stays.
-    const stays = before.text.slice(removed[0]?.start, removed[0]?.end) === text.slice(added[0]?.start, added[0]?.end);
+    const stays =
+      removed.length > 0 &&
+      before.text.slice(removed[0]?.start, removed[0]?.end) === text.slice(added[0]?.start, added[0]?.end);
     return [
       ...removed.slice(stays ? 1 : 0).map((line) => `-${shown(before.text, line, hunk.before, secrets.before)}`),
       ...added.slice(stays ? 1 : 0).map((line) => `+${shown(text, line, hunk.after, secrets.after)}`),
@@ -59,7 +61,8 @@ function linesIn(text: string, span: Span): readonly Span[] {
   const lines: Span[] = [];
   for (let start = lineStart(text, span.start); start <= span.end; start = text.indexOf("\n", start) + 1 || Infinity)
     lines.push({ start, end: lineEnd(text, start) });
-  return lines;
+  // Nothing follows the last line end.
+  return lines.filter(({ start }) => start < text.length);
 }
 
 /** Redacts before it cuts, because a part of a secret is not recognised. */

@@ -1,7 +1,7 @@
 // Lists the sets of Helm values that an app has, the one that wins first, and says which are the app's own.
 import { basename, dirname } from "node:path/posix";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
-import { below, type Input } from "./candidate.ts";
+import { below, type Input, isValues } from "./candidate.ts";
 import type { Assignment } from "./edit.ts";
 import type { Written } from "./in-place.ts";
 import { itemsIn, type Leaf, leavesOf, nodeAt, type Path, textIn } from "./leaves.ts";
@@ -19,7 +19,7 @@ export interface Layer {
 
 /** `definitions`: the Application or HelmRelease in the parent's files, and patches of it. */
 export function layersOf(inputs: readonly Input[], definitions: readonly Written[]): readonly Layer[] {
-  const files = inputs.filter(({ role, isParents }) => !isParents && (role === "values" || role === "defaults"));
+  const files = inputs.filter((input) => !input.isParents && isValues(input));
   const inline = definitions.flatMap((one) => inlineLayers(one, files));
   const own = ownFiles(files, inline);
   const inFiles = files.map((input): Layer => {
@@ -34,6 +34,13 @@ export function layersOf(inputs: readonly Input[], definitions: readonly Written
     };
   });
   return [...inline, ...inFiles];
+}
+
+/** A parent that is a chart may have values that other parents share, too. */
+export function withParentsBases(inputs: readonly Input[]): readonly Input[] {
+  const files = inputs.filter((input) => input.isParents && isValues(input));
+  const own = ownFiles(files, []);
+  return inputs.map((input) => (files.includes(input) && !own.includes(input) ? { ...input, isBase: true } : input));
 }
 
 const commonName = /(^|[/._-])(common|base|globals?|defaults?|shared)(\/[^/]*|[._-][^/]*)$/i;

@@ -1,7 +1,7 @@
 // Finds candidates in manifests, patches and other files where the value itself is written.
 import { textAt } from "../../../core/json/json.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
-import { below, type Candidate, type Input } from "./candidate.ts";
+import { below, type Candidate, type Input, isValues } from "./candidate.ts";
 import type { Goal } from "./goal.ts";
 import { indexedPath, itemsIn, leavesOf, nodeAt, type Path, textIn } from "./leaves.ts";
 import { matchesIn } from "./matches.ts";
@@ -43,8 +43,7 @@ export function inPlaceCandidates(inputs: readonly Input[], goal: Goal, search: 
   );
   const isObject = ({ input, node }: Written) =>
     input.role !== "kustomization" && textIn(node, "metadata", "name") !== "";
-  const isOwnValues = ({ input }: Written) =>
-    !input.isParents && (input.role === "values" || input.role === "defaults");
+  const isOwnValues = ({ input }: Written) => !input.isParents && isValues(input);
   const settings = all.filter((one) => !isObject(one) && !isOwnValues(one));
   return [
     ...workloads.flatMap((one) => inWorkload(one, goal)),
@@ -69,7 +68,12 @@ function inWorkload({ input, document, prefix, node }: Written, goal: Goal): rea
 
 function byValue({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
   return matchesIn(leavesOf(node), goal)
-    .filter(({ isUnset, leaf }) => !isUnset && !(input.role === "kustomization" && leaf.path[0] === "images"))
+    .filter(
+      ({ isUnset, leaf }) =>
+        !isUnset &&
+        !/^(apiVersion|kind|metadata)$/.test(String(leaf.path[0])) &&
+        !(input.role === "kustomization" && leaf.path[0] === "images"),
+    )
     .flatMap(({ leaf, attempts, fit }) =>
       attempts.map((attempt): Candidate => {
         const tier = input.isBase ? "base" : leaf.node.style === "alias" ? "alias" : "written";

@@ -6,7 +6,7 @@ import { textAt } from "../../../core/json/json.ts";
 import type { RenderInput } from "../../../core/ports/rendering.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { baseTest } from "./bases.ts";
-import type { Input } from "./candidate.ts";
+import { type Input, isValues } from "./candidate.ts";
 import { type Goal, placesFor, soughtText } from "./goal.ts";
 import { itemsIn, textIn } from "./leaves.ts";
 import { reads } from "./readers.ts";
@@ -41,11 +41,12 @@ export async function readInputs(
   ];
   const isBase = await baseTest(search.trees[0].directory, app, listed);
   const inputs = await mapConcurrently(files, 8, async (file): Promise<readonly Input[] | Refusal> => {
-    const needles = configured.includes(file.path)
-      ? [""]
-      : isParents
-        ? parentNeedles(search, file, goal)
-        : ownNeedles(search, file, goal);
+    const needles =
+      configured.includes(file.path) || isValues(file)
+        ? [""]
+        : isParents
+          ? parentNeedles(search, file, goal)
+          : ownNeedles(search, file, goal);
     const source = await readSource(search, file.path, edits, needles);
     if (source === null || isRefusal(source)) return source ?? [];
     return [{ ...file, ...source, locked: source.locked ?? checkChartIsRead(app), isParents, isBase: isBase(file) }];

@@ -7,7 +7,7 @@ import { type Comparison, compare, isNamed } from "./compare.ts";
 import { type Difference, describe, differencesIn, isInherent, isWanted } from "./consequences.ts";
 import { appInGit, changesOnlySettings, definedBy, definesApp, isPartOf } from "./definitions.ts";
 import { hasValue } from "./goal.ts";
-import { reads } from "./readers.ts";
+
 import type { Rendered, Renders } from "./renders.ts";
 import type { Edits } from "./sources.ts";
 import type { AppInCluster, AppRender, WantedField } from "./wanted.ts";
@@ -41,10 +41,7 @@ const maxOtherApps = 30;
 
 export async function prove(renders: Renders, trial: Trial): Promise<Proved | Failed> {
   const { app, parent, others } = renders.search;
-  const readsEdit = async (one: AppInCluster) => {
-    const inputs = await renders.reach(one);
-    return [...trial.edits.keys()].some((file) => reads(inputs, file));
-  };
+  const readsEdit = (one: AppInCluster) => renders.mayRead(one, trial.edits);
   const parents = parent !== null && (await readsEdit(parent)) ? [parent] : [];
   // The other apps' inputs are listed while the program runs.
   const [own, isReader] = await Promise.all([

@@ -4,7 +4,7 @@ import { dirname, join, normalize, relative } from "node:path/posix";
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { RenderedApp, RenderInput } from "../../../core/ports/rendering.ts";
-import { readInTree } from "./sources.ts";
+import { readInTree, realPathIn } from "./sources.ts";
 
 export const isWithin = (path: string, folder: string): boolean =>
   folder === "." || path === folder || path.startsWith(`${folder}/`);
@@ -62,17 +62,18 @@ async function reachedFrom(directory: string, start: readonly string[]): Promise
 }
 
 async function referencesIn(directory: string, path: string): Promise<readonly string[]> {
-  const file = await readInTree(directory, path);
-  if (file === null || /\.md$/i.test(path)) return [];
-  const text = file.bytes.toString("utf8");
+  const real = await realPathIn(directory, path);
+  if (real !== path) return real === null ? [] : [real];
+  const text = /\.md$/i.test(path) ? "" : ((await readInTree(directory, path))?.toString("utf8") ?? "");
   // A variable may complete the path, so only its whole folders count.
   const whole = ({ 0: found, index }: RegExpExecArray) =>
     /[{$*]/.test(text[index + found.length] ?? "") ? found.replace(/[^/]*$/, "") : found;
-  return [file.realPath, ...[...text.matchAll(upwards)].map((found) => cleaned(join(dirname(path), whole(found))))];
+  return [...text.matchAll(upwards)].map((found) => cleaned(join(dirname(path), whole(found))));
 }
 
-/** Empty for what is no folder. */
+/** Empty for a link, and for what is no folder. */
 export async function filesIn(directory: string, folder: string): Promise<readonly string[]> {
+  if ((await realPathIn(directory, folder)) !== folder) return [];
   const entries = await readdir(join(directory, folder), { recursive: true, withFileTypes: true }).catch(() => []);
   return entries
     .filter((entry) => !entry.isDirectory())

@@ -3,7 +3,8 @@ import { memoizeWeak } from "../../../core/async/memoize.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { RenderInput, RenderJob } from "../../../core/ports/rendering.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { possibleInputs } from "./readers.ts";
+import { unusedTest } from "./chart-files.ts";
+import { possibleInputs, reads } from "./readers.ts";
 import type { Edits } from "./sources.ts";
 import type { AppInCluster, Search } from "./wanted.ts";
 
@@ -12,8 +13,8 @@ export type Rendered = readonly KubeObject[] | Refusal;
 export interface Renders {
   readonly search: Search;
   inputs(app: AppInCluster): Promise<readonly RenderInput[] | Refusal>;
-  /** As `inputs`, or all that the app may read if they can't be listed. */
-  reach(app: AppInCluster): Promise<readonly RenderInput[]>;
+  /** Whether the app's render can depend on an edited file. */
+  mayRead(app: AppInCluster, edits: Edits): Promise<boolean>;
   before(app: AppInCluster): Promise<Rendered>;
   /** A second render without an edit, which shows the fields that are random. */
   again(app: AppInCluster): Promise<Rendered>;
@@ -24,6 +25,8 @@ export function openRenders(search: Search): Renders {
   const { renderer, trees } = search;
   const job = (app: AppInCluster): RenderJob => ({ app, trees, cluster: app.cluster });
   const inputs = memoizeWeak((app: AppInCluster) => renderer.inputs(job(app)));
+  const possible = memoizeWeak((app: AppInCluster) => possibleInputs(trees[0].directory, app));
+  const isUnused = unusedTest(trees[0].directory);
   const withEdits = memoizeWeak((edits: Edits) => {
     const edited = new Map([...edits].map(([path, { text }]) => [path, text]));
     return memoizeWeak((app: AppInCluster) => renderer.render({ ...job(app), edited }));
@@ -31,10 +34,13 @@ export function openRenders(search: Search): Renders {
   return {
     search,
     inputs,
-    reach: memoizeWeak(async (app: AppInCluster) => {
+    async mayRead(app, edits) {
       const listed = await inputs(app);
-      return isRefusal(listed) ? possibleInputs(trees[0].directory, app) : listed;
-    }),
+      const files = [...edits.keys()];
+      if (isRefusal(listed)) return possible(app).then((all) => files.some((file) => reads(all, file)));
+      const read = files.filter((file) => reads(listed, file));
+      return (await Promise.all(read.map((file) => isUnused(app, listed, file)))).includes(false);
+    },
     before: memoizeWeak((app: AppInCluster) => renderer.render(job(app))),
     again: memoizeWeak((app: AppInCluster) => renderer.render(job(app))),
     after: (app, edits) => withEdits(edits)(app),

@@ -27,16 +27,16 @@ export type Edits = ReadonlyMap<string, EditedFile>;
 
 const maxFileBytes = 5 * 2 ** 20;
 
-/** null for what is no file of the tree, or is too large. */
-export async function readInTree(directory: string, path: string): Promise<{ bytes: Buffer; realPath: string } | null> {
-  try {
-    const [root, real] = await Promise.all([realpath(directory), realpath(join(directory, path))]);
-    const found = real.startsWith(`${root}/`) ? await stat(real) : null;
-    if (found === null || !found.isFile() || found.size > maxFileBytes) return null;
-    return { bytes: await readFile(real), realPath: real.slice(root.length + 1) };
-  } catch {
-    return null;
-  }
+/** Follows links. null for what is missing or outside the tree. */
+export async function realPathIn(directory: string, path: string): Promise<string | null> {
+  const [root, real] = await Promise.all([realpath(directory), realpath(join(directory, path)).catch(() => "")]);
+  return `${real}/`.startsWith(`${root}/`) ? real.slice(root.length + 1) || "." : null;
+}
+
+/** null for a link, a folder, a missing file or one that is too large. */
+export async function readInTree(directory: string, path: string): Promise<Buffer | null> {
+  const found = (await realPathIn(directory, path)) === path ? await stat(join(directory, path)) : null;
+  return found?.isFile() && found.size <= maxFileBytes ? readFile(join(directory, path)) : null;
 }
 
 /** Parsing costs most, so a file with none of `needles` gives null, as does one that is no YAML. */
@@ -47,17 +47,13 @@ export async function readSource(
   needles: readonly string[],
 ): Promise<Source | null | Refusal> {
   const file = await readInTree(search.trees[0].directory, path);
-  const text = edits.get(path)?.text ?? file?.bytes.toString("utf8") ?? "";
+  const text = edits.get(path)?.text ?? file?.toString("utf8") ?? "";
   const lowerCase = text.toLowerCase();
   if (file === null || !needles.some((needle) => lowerCase.includes(needle.toLowerCase()))) return null;
   const documents = await search.manifests.outline(text);
   if (documents === null || isRefusal(documents)) return documents;
-  const reasons = [
-    documents.some(isEncrypted) && "is encrypted",
-    file.realPath !== path && "is a link",
-    !isUtf8(file.bytes) && "is not UTF-8",
-  ];
-  return { path, text, documents, locked: reasons.find((reason) => reason !== false) ?? null };
+  const locked = documents.some(isEncrypted) ? "is encrypted" : isUtf8(file) ? null : "is not UTF-8";
+  return { path, text, documents, locked };
 }
 
 /** The checksum of SOPS also covers the values that it leaves readable. */

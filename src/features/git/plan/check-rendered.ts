@@ -9,7 +9,7 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
 import { clusterOf, readLive } from "../../../kubernetes/live/live.ts";
 import { compare } from "../locate/compare.ts";
-import { definedBy } from "../locate/prove.ts";
+import { definedBy } from "../locate/definitions.ts";
 import { readApp } from "./apps.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { withTrees } from "./trees.ts";

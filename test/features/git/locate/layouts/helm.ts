@@ -23,6 +23,14 @@ const migration = {
   "chart/templates/migrate.yaml": deployment("migrate", '"shop/web:{{ .Values.image.tag }}"'),
 };
 
+const copy = `{{ if eq .Release.Name "mirror" }}
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: copy}
+data: {prod: {{ .Files.Get "values-prod.yaml" | quote }} }
+{{ end }}
+`;
+
 function packed(files: Readonly<Record<string, string>>): Buffer {
   const directory = mkdtempSync(join(tmpdir(), "chart-"));
   for (const [path, text] of Object.entries(files)) {
@@ -181,6 +189,13 @@ export const helmRows: readonly Row[] = [
     set,
     gives: { "prod.yaml": ["-  web: v1", '+  web: "1e3"'] },
     renders: 4,
+  },
+  {
+    name: "another app's template reads the values file",
+    ...prod(tagged, { ...chart("chart"), "chart/templates/copy.yaml": copy }),
+    others: [argo("mirror", "chart")],
+    set,
+    gives: /values-prod.yaml at image.tag also changes mirror/,
   },
   {
     name: "two apps have the same values file",

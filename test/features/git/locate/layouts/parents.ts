@@ -81,7 +81,7 @@ export const parentRows: readonly Row[] = [
     set,
     gives: { [file]: ["+    helm:", "+      valuesObject:", "+        image:", "+          tag: v2"] },
     changes,
-    renders: 11,
+    renders: 10,
   },
   {
     name: "the parent is a chart",

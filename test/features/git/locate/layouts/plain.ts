@@ -84,7 +84,7 @@ export const plainRows: readonly Row[] = [
     app,
     set: [image("shop/web:1.1", "proxy")],
     gives: { "web/web.yaml": ["-          image: *image", "+          image: shop/web:1.1"] },
-    renders: 3,
+    renders: 4,
   },
   {
     name: "an anchor that another container uses",
@@ -103,11 +103,12 @@ export const plainRows: readonly Row[] = [
     gives: /does not render Deployment shop\/web/,
   },
   {
-    name: "the workload is there twice",
+    name: "the workload is there twice, and Argo CD takes the later one",
     files: { "web/a.yaml": web, "web/b.yaml": web },
     app,
     set,
-    gives: /more than one|twice/,
+    gives: { "web/b.yaml": newTag },
+    renders: 3,
   },
   {
     name: "a link to another environment's file",

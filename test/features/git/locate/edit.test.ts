@@ -1,0 +1,111 @@
+// Tests that an edit of a YAML text sets the value, keeps its type, and leaves every other character alone.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import fc from "fast-check";
+import { parse, stringify } from "yaml";
+import { at, type JsonObject, mapAt } from "../../../../src/core/json/json.ts";
+import { applySplices, type Splice } from "../../../../src/core/records/git.ts";
+import { splicesFor } from "../../../../src/features/git/locate/edit.ts";
+import { jsonOf } from "../../../../src/features/git/locate/leaves.ts";
+import type { Value } from "../../../../src/features/git/locate/scalar-text.ts";
+import { type Edits, withEdit } from "../../../../src/features/git/locate/sources.ts";
+import { outlineOf } from "../../../../src/integrations/yaml/outline.ts";
+import { runs } from "../../../support/property-runs.ts";
+
+function edited(text: string, dotted: string, value: Value | null): string | null {
+  const path = dotted.split(".").map((step) => (/^\d$/.test(step) ? Number(step) : step));
+  const splices = splicesFor(text, outlineOf(text, 100)?.at(-1), [{ path, value }]);
+  return splices === null ? null : applySplices(text, splices);
+}
+
+const rows: readonly (readonly [string, string, Value | null, string | null])[] = [
+  ["a:   1.9   # why\n", "a", "1.10", 'a:   "1.10"   # why\n'],
+  ["a: 'x'", "a", "it's", "a: 'it''s'"],
+  ["a: x", "a", "1.2.3-rc.1", "a: 1.2.3-rc.1"],
+  ["a: !!str &v 1", "a", "b", "a: !!str &v b"],
+  ["a: # none\nb: 1\n", "a", "x", "a: x # none\nb: 1\n"],
+  ["a: # none\nb: 1\n", "a.c", "x", "a: # none\n  c: x\nb: 1\n"],
+  ["a: {}\n", "a.c", "x", 'a: {"c": "x"}\n'],
+  ["a: >-\n  x:1\nb: 1\n", "a", "x:2", "a: >-\n  x:2\nb: 1\n"],
+  ["a: |\n  one\n  two\n", "a", "x", null],
+  ["a: |\n  b:\n    c: 1\n\n# d\nd: 1\n", "a.b.e", 2, "a: |\n  b:\n    c: 1\n    e: 2\n\n# d\nd: 1\n"],
+  ["a: |\r\n  b: 1\r\n", "a.c", 2, "a: |\r\n  b: 1\r\n  c: 2\r\n"],
+  ["\uFEFFa: 1\r\n# end\r\n", "b.c", 2, "\uFEFFa: 1\r\nb:\r\n  c: 2\r\n# end\r\n"],
+  ["# nothing", "a", 1, "# nothing\na: 1\n"],
+  ["---\n", "a", 1, "---\na: 1\n"],
+  ["a: 1\n---\na: 1\n", "a", 2, "a: 1\n---\na: 2\n"],
+  ["a:\n- b: 1\n  c: 2 # x\n", "a.0.c", null, "a:\n- b: 1\n"],
+  ["a:\n- b: 1\n", "a.1.b", 2, "a:\n- b: 1\n- b: 2\n"],
+  ['{\n  "a": 1\n}\n', "b", "x", '{\n  "a": 1,\n  "b": "x"\n}\n'],
+  ["a: &m {b: 1}\nc: *m\n", "c.b", 2, null],
+  ["a: &m {b: 1}\nc:\n  <<: *m\n", "c.b", 2, "a: &m {b: 1}\nc:\n  <<: *m\n  b: 2\n"],
+];
+
+test("each style of YAML is edited in that style, or not at all", () => {
+  for (const [text, path, value, expected] of rows) assert.equal(edited(text, path, value), expected, text);
+});
+
+const tricky = fc.constantFrom(
+  ..."1.10 1e3 0123 no on Y ~ null 0x1F 1_000 12:30 2024-01-01 .inf -1 +1 1. a: #a *a =".split(" "),
+);
+const texts = fc.oneof(tricky, fc.stringMatching(/^[0-9a-fox._:+ -]{0,6}$/), fc.string({ unit: "grapheme" }));
+
+test("Guarantee (git): a text stays the same text for every reader of YAML", () => {
+  fc.assert(
+    fc.property(texts, fc.constantFrom("a: x\n", "a: 'x'\n", "a:\n", "{a: 1}", "b: 1\n"), (value, before) => {
+      const after = edited(before, "a", value) ?? "";
+      const [asKubectl] = outlineOf(after, 100)?.map(jsonOf) ?? [];
+      assert.deepEqual([at(asKubectl, "a"), parse(after).a, parse(after, { version: "1.1" }).a], [value, value, value]);
+    }),
+    { numRuns: runs(1_000) },
+  );
+});
+
+test("setting a key of any document changes only that key, and at most its own line", () => {
+  const key = fc.constantFrom("a", "b", "c");
+  const leaves = fc.dictionary(key, fc.oneof(fc.nat(), fc.constantFrom("x", "1.10", null)), { noNullPrototype: true });
+  const document = fc.dictionary(key, leaves, { noNullPrototype: true });
+  const style = fc.record({
+    indent: fc.integer({ min: 1, max: 4 }),
+    collectionStyle: fc.constantFrom("block", "flow"),
+  });
+  fc.assert(
+    fc.property(
+      document,
+      style,
+      fc.constantFrom("\n", "\r\n"),
+      key,
+      key,
+      (value: JsonObject, options, end, outer, inner) => {
+        const before = stringify(value, {
+          ...options,
+          collectionStyle: options.collectionStyle === "flow" ? "flow" : "any",
+        }).replaceAll("\n", ` # note${end}`);
+        const after = edited(before, `${outer}.${inner}`, "new") ?? "";
+        assert.deepEqual(parse(after), { ...value, [outer]: { ...mapAt(value, outer), [inner]: "new" } });
+        assert.equal(after.split("# note").length, before.split("# note").length);
+        assert.ok(before.split(end).filter((line) => !after.split(end).includes(line)).length <= 1);
+      },
+    ),
+    { numRuns: runs(500) },
+  );
+});
+
+test("edits of an edited text become splices of the original, in order and without overlaps", () => {
+  const step = fc.record({ offset: fc.nat(), length: fc.nat(4), text: fc.stringMatching(/^[A-Z]{0,4}$/) });
+  fc.assert(
+    fc.property(fc.array(step, { minLength: 1, maxLength: 6 }), (steps) => {
+      let [text, edits]: [string, Edits] = ["abcdefghijklmnop", new Map()];
+      for (const one of steps) {
+        const offset = one.offset % (text.length + 1);
+        const splice: Splice = { ...one, offset, length: Math.min(one.length, text.length - offset) };
+        edits = withEdit(edits, { path: "f", text, documents: [], locked: null }, [splice]);
+        text = applySplices(text, [splice]);
+      }
+      const { splices = [], text: result } = edits.get("f") ?? {};
+      assert.equal(result, text);
+      assert.ok(splices.every((one, index) => one.offset + one.length <= (splices[index + 1]?.offset ?? 16)));
+    }),
+    { numRuns: runs(2_000) },
+  );
+});
