@@ -58,8 +58,12 @@ async function arrive(t: TestContext, podReadyMs: number): Promise<Scene> {
 }
 
 /** Each of these people types one command after the other, each with a word of its own that its answer repeats. */
-function typing(testEnv: TestEnv, people: readonly string[]) {
+function typing(t: TestContext, testEnv: TestEnv, people: readonly string[]) {
   let isOver = false;
+  // After a failure the loop would keep the process, and so the whole tier, from ending.
+  t.signal.addEventListener("abort", () => {
+    isOver = true;
+  });
   const typed: { readonly user: string; readonly word: string }[] = [];
   const troubles: string[] = [];
   const run = async (user: string): Promise<void> => {
@@ -136,7 +140,7 @@ test("replicas are rolled one after the other under load: every command has its 
   const scene = await arrive(t, 800);
   const { testEnv } = scene;
   const replicas = [await scene.start("data"), await scene.start("data2")];
-  const commands = typing(testEnv, [chloe, dev]);
+  const commands = typing(t, testEnv, [chloe, dev]);
   const changes = changing(testEnv);
   for (const [index, old] of replicas.entries()) {
     assert.equal(await scene.end(old, "SIGTERM"), 0);
@@ -165,7 +169,7 @@ for (const release of releases)
     await approve(testEnv, ben, asked);
     await waitForCardText(testEnv, asked, /is done and verified/);
     const changes = changing(testEnv);
-    const commands = typing(testEnv, [chloe, dev]);
+    const commands = typing(t, testEnv, [chloe, dev]);
     const ended = () => sql(scene.url, "SELECT 1 FROM requests WHERE state = 'done'");
     while ((await ended()).length < 8);
     const done = await changes.stop();
