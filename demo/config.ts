@@ -4,6 +4,7 @@ import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { callerSection } from "./caller.ts";
 import { drillRule } from "./drills.ts";
+import { gitSection } from "./git/section.ts";
 import { incidentSections } from "./incidents.ts";
 import { runbookRule, runbookSections } from "./runbooks.ts";
 import { addressesIn, freeAddresses, movedTo, type SignInAddresses } from "./sign-in/addresses.ts";
@@ -109,7 +110,7 @@ ${signIn === null ? "" : drillRule(`groups: engineers${known}`) + watchRules(`gr
       replaces: two-people
 ${signIn === null ? "" : accessSection + runbookSections + watchesSection + incidentSections + demoPrices}audit:
   checkpoints: ${JSON.stringify(`${directory}/checkpoints`)}
-${signIn === null ? "" : `${identitySection(signIn)}${agentsSection}${systemSections(clusters[0]?.name ?? "")}`}http:
+${signIn === null ? "" : `${identitySection(signIn)}${agentsSection}${systemSections(clusters[0]?.name ?? "")}${gitSection}`}http:
   port: ${signIn?.botPort ?? "0"}
 operations:
   port: 0 # health checks and metrics, on any free port

@@ -63,6 +63,13 @@ export const signInGreeting: PageState["greeting"] = [
   },
 ];
 
+export const gitGreeting: PageState["greeting"][number] = {
+  as: "U0ANA0001",
+  where: "#payments",
+  text: "/ops set image coupons app=registry.acme.example/marketing/coupons:v1.5.0",
+  why: "Argo CD deploys coupons from Git. Once Ben and Finn approve, the card follows a pull request to the pods.",
+};
+
 export const agentGreeting = (mcpUrl: string): PageState["greeting"][number] => ({
   as: "U0ANA0001",
   where: "#general",

@@ -18,9 +18,10 @@ import { seedStorefront } from "./cluster/seed/storefront.ts";
 import { clusterTls } from "./cluster-tls.ts";
 import { type DemoCluster, ensureConfig } from "./config.ts";
 import { lockDirectory } from "./directory-lock.ts";
+import { seedCoupons, startDemoGit } from "./git/start.ts";
 import { appRights } from "./gitops/seed.ts";
 import { seedApps, startControllers } from "./gitops/start.ts";
-import { agentGreeting, demoGreeting, signInGreeting } from "./greeting.ts";
+import { agentGreeting, demoGreeting, gitGreeting, signInGreeting } from "./greeting.ts";
 import { startNightlyRuns } from "./nightly-runs.ts";
 import { scenarioOf } from "./outage.ts";
 import { dataProgram } from "./quality/programs.ts";
@@ -67,6 +68,8 @@ const rolloutPodMs = 5_000;
 const releasedMs = 12 * minuteMs;
 /** The cluster has run for weeks, so its pods are there when the page is. */
 const firstPodMs = 50;
+/** Long enough that a card is seen to wait for a pull request's checks. */
+const checksMs = 4_000;
 
 /** Throws a sentence for the newcomer when the port is taken, another demo runs here, or the kubeconfig is not there. */
 export async function startDemo(options: DemoOptions): Promise<Demo> {
@@ -104,18 +107,27 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       );
       closing.push(() => reaper.stop());
     }
+    const hasGit = sample !== null && configured.config.file.gitea !== undefined;
+    const git = hasGit ? await startDemoGit(directory, options.isFast ? 0 : checksMs) : null;
+    if (git !== null) closing.push(git.stop);
     if (sample !== null) {
       const onApps =
         signIn === null
           ? appRights("countersign:bots", ["patch"])
           : appRights(clusterGroup("engineers"), ["get", "list"]);
       const failed = (error: unknown) => options.log.warn("gitops stand-in failed", { says: String(error) });
-      closing.push((await startControllers(seedApps(sample, directory), 1_500, failed)).stop);
+      const asAdmin = seedApps(sample, directory);
+      if (git !== null) seedCoupons(sample.objects);
+      closing.push((await startControllers(asAdmin, 1_500, failed, git?.hosted)).stop);
       for (const object of onApps) sample.objects.put(object);
     }
     const { agents, identity: signsIn } = configured.config;
     const mcpUrl = agents === null || signsIn === null ? null : resourceOf(signsIn.baseUrl);
-    const further = [...(signIn === null ? [] : signInGreeting), ...(mcpUrl === null ? [] : [agentGreeting(mcpUrl)])];
+    const further = [
+      ...(signIn === null ? [] : signInGreeting),
+      ...(mcpUrl === null ? [] : [agentGreeting(mcpUrl)]),
+      ...(hasGit ? [gitGreeting] : []),
+    ];
     const slack = await startLocalSlack({
       port: options.port,
       limits: options.isFast ? "off" : "on",
@@ -128,7 +140,8 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
     const systems = await startDemoSystems(() => (sample === null ? undefined : scenarioOf(sample.objects)));
     closing.push(() => systems.stop());
     const identity = signIn?.secrets ?? null;
-    const { named, openBroker } = systems;
+    const { openBroker } = systems;
+    const named = (variable: string) => git?.named(variable) ?? systems.named(variable);
     const botIn: DemoBotOptions = { slack, identity, named, openBroker, log: options.log };
     const bot = await startConfigured(configured, options.isFast ? { ...botIn, pace: unlimitedPace } : botIn);
     closing.push(() => bot.stop());
@@ -140,6 +153,7 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
       isSample: sample !== null,
       canSignIn: signIn !== null,
       mcpUrl,
+      hasGit,
       callerPort: configured.config.file["approval-service"] === undefined ? null : bot.port,
     });
     return { pageUrl: slack.pageUrl, welcome, ended: bot.ended, slack, sample, stop };

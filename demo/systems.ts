@@ -89,15 +89,17 @@ export async function startDemoSystems(
     openBroker: (address) => brokers.get(address.url)?.broker ?? openNats(address),
     async stop() {
       for (const one of brokers.values()) await one.stop();
-      for (const { server } of started) {
-        server.closeAllConnections();
-        await new Promise<void>((resolve) => server.close(() => resolve()));
-      }
+      for (const { server } of started) await closeServer(server);
     },
   };
 }
 
-async function serve(
+export function closeServer(server: Server): Promise<void> {
+  server.closeAllConnections();
+  return new Promise((resolve) => server.close(() => resolve()));
+}
+
+export async function serve(
   { answer }: Pick<FakeSystem<unknown>, "answer">,
   trouble: () => FakeSystemCall["trouble"],
   now: () => number,

@@ -1,6 +1,6 @@
 // Builds the text that the terminal shows when the demo is up.
 import { callerCommand } from "./caller.ts";
-import { demoGreeting, signInGreeting } from "./greeting.ts";
+import { demoGreeting, gitGreeting, signInGreeting } from "./greeting.ts";
 
 export interface WelcomeFacts {
   readonly pageUrl: string;
@@ -9,11 +9,13 @@ export interface WelcomeFacts {
   readonly canSignIn: boolean;
   /** Null where the configuration has no agents. */
   readonly mcpUrl: string | null;
+  readonly hasGit: boolean;
   /** Where the approval service listens; null where the configuration has no caller. */
   readonly callerPort: number | null;
 }
 
-export function welcomeText({ pageUrl, kept, isSample, canSignIn, mcpUrl, callerPort }: WelcomeFacts): string {
+export function welcomeText(facts: WelcomeFacts): string {
+  const { pageUrl, kept, isSample, canSignIn, mcpUrl, hasGit, callerPort } = facts;
   const [alerts, why, fix, , recovery] = demoGreeting;
   const [login, remove, grant] = signInGreeting;
   const steps = isSample
@@ -41,6 +43,9 @@ export function welcomeText({ pageUrl, kept, isSample, canSignIn, mcpUrl, caller
       : `  9. After step 6, connect your own agent and sign in as Ana. It reads and proposes; people approve:
      claude mcp add --transport http countersign ${mcpUrl}
 `;
+  const git = hasGit
+    ? `\n  As Ana, change a service by a pull request; Ben and Finn approve:\n     ${gitGreeting.text}\n`
+    : "";
   const caller =
     callerPort === null
       ? ""
@@ -53,7 +58,7 @@ export function welcomeText({ pageUrl, kept, isSample, canSignIn, mcpUrl, caller
 Countersign is running, with a local Slack${isSample ? " and a sample cluster" : ""}. No account is needed.
 
   Open    ${pageUrl}
-${steps}${signIn}${agent}${caller}
+${steps}${signIn}${agent}${git}${caller}
   The policy is in ${kept.file}: change it and start again.${replaced}
   Ctrl-C stops it; the next start goes on where this one ended, --fresh starts over.
 

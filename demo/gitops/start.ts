@@ -5,15 +5,21 @@ import type { SampleCluster } from "../cluster/cluster.ts";
 import { argoRound } from "./argo-cd.ts";
 import { type GitOpsContext, openGitOpsContext } from "./context.ts";
 import { fluxRound } from "./flux.ts";
+import type { HostedRepository } from "./hosted.ts";
 import { appsNamespace, definitions, repository, sampleApps, surroundings } from "./seed.ts";
 
 /** Enough for the sample apps to reach their last commit. */
 const firstRounds = 6;
 const sourceDefinition = "gitrepositories.source.toolkit.fluxcd.io";
 
-export async function startControllers(kubeconfig: string, everyMs: number, failed: (error: unknown) => void) {
+export async function startControllers(
+  kubeconfig: string,
+  everyMs: number,
+  failed: (error: unknown) => void,
+  hosted?: HostedRepository,
+) {
   const world = await openGitOpsContext(kubeconfig, repository);
-  const argo = { namespace: appsNamespace, repository };
+  const argo = { namespace: appsNamespace, repository, ...(hosted && { hosted }) };
   const round = () => Promise.all([argoRound(world, argo), fluxRound(world, appsNamespace)]).catch(failed);
   return startRounds(world, round, everyMs);
 }

@@ -96,6 +96,7 @@ function printed(bot: string, access: AccessConfig): readonly JsonObject[] {
     clusterScoped: true,
     standing: false,
     watchesSecrets: true,
+    commits: true,
     groups: ["engineers", "platform", "payments-leads", "security"].map(clusterGroup),
     users: [...demoPeople.map(({ userName }) => `acme:${userName}`), GUEST, DEMO_ACCOUNT, watchesUser],
     hasUid: false,
