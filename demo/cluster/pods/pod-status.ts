@@ -1,4 +1,5 @@
 // Computes a pod's status from the state of its containers, as the kubelet does.
+import { createHash } from "node:crypto";
 import { asObjects, asString, at, type JsonObject } from "../json.ts";
 import type { KubeObject } from "../object.ts";
 import { qosClass } from "../strategy.ts";
@@ -34,6 +35,12 @@ function containerId(pod: KubeObject, container: string, restarts: number): stri
   return `containerd://${text}`;
 }
 
+/** Every pod of an image reports the same digest. */
+function imageId(image: string): string {
+  const [named = "", digest = `sha256:${createHash("sha256").update(image).digest("hex")}`] = image.split("@");
+  return `${named.replace(/:[^/]*$/, "")}@${digest}`;
+}
+
 function stateJson(life: ContainerLifecycle, id: string): JsonObject {
   switch (life.state.kind) {
     case "waiting":
@@ -64,7 +71,7 @@ function containerStatus(pod: KubeObject, container: JsonObject, life: Container
     ready: life.state.kind === "running" && life.state.ready,
     restartCount: life.restarts,
     image: asString(container.image),
-    imageID: hasRun ? `${asString(container.image).split(":")[0]}@sha256:${id.slice(-64)}` : "",
+    imageID: hasRun ? imageId(asString(container.image)) : "",
     ...(hasRun ? { containerID: id } : {}),
     started,
     ...(at(container, "resources") === undefined ? {} : { resources: at(container, "resources") }),
