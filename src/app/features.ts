@@ -9,6 +9,7 @@ import { checksFeature } from "../features/checks/index.ts";
 import { deploymentsFeature } from "../features/deployments/index.ts";
 import { gitFeature } from "../features/git/index.ts";
 import { incidentsFeature } from "../features/incidents/index.ts";
+import { promotionFeature } from "../features/promotion/index.ts";
 import { qualityFeature } from "../features/quality/index.ts";
 import { runbooksFeature } from "../features/runbooks/index.ts";
 import { upgradesFeature } from "../features/upgrades/index.ts";
@@ -25,6 +26,7 @@ export const features: readonly Feature[] = [
   checksFeature,
   qualityFeature,
   canaryFeature,
+  promotionFeature,
   upgradesFeature,
   watchesFeature,
   gitFeature,

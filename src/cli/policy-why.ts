@@ -13,6 +13,7 @@ import { ciResults } from "../core/records/ci.ts";
 import { severities } from "../core/records/incident.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { visible } from "../core/text/visible.ts";
+import { parseDuration } from "../core/time/duration.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { UsageError } from "./args.ts";
 import { casesContext, questionFor } from "./policy-question.ts";
@@ -43,6 +44,7 @@ const options = {
   "set-by-alert": { type: "string" },
   ci: { type: "string", multiple: true },
   quality: { type: "string", multiple: true },
+  healthy: { type: "string", multiple: true },
   arg: { type: "string", multiple: true },
   label: { type: "string", multiple: true },
   risk: { type: "string", multiple: true },
@@ -90,6 +92,7 @@ function rawGiven(text: string, given: Given, verbs: readonly string[]): Written
     ...incidentOf(given),
     ...resultsOf(given, "ci"),
     ...resultsOf(given, "quality"),
+    ...healthOf(given),
     ...(given.waiting === undefined ? {} : { waiting: given.waiting }),
     args: pairsOf("--arg", given.arg),
     ...(given.on === undefined ? {} : { places: given.on.map((on) => ({ on, ...more })) }),
@@ -117,6 +120,15 @@ function resultsOf(given: Given, flag: "ci" | "quality"): Pick<Written, "ci" | "
     return [name, result] as const;
   });
   return results.length === 0 ? {} : { [flag]: Object.fromEntries(results) };
+}
+
+function healthOf(given: Given): Pick<Written, "healthy"> {
+  const times = Object.entries(pairsOf("--healthy", given.healthy)).map(([environment, typed]) => {
+    const ms = parseDuration(typed);
+    if (ms === null) throw new UsageError(`--healthy ${environment} must be a duration such as 45m, not “${typed}”.`);
+    return [environment, ms] as const;
+  });
+  return times.length === 0 ? {} : { healthy: Object.fromEntries(times) };
 }
 
 function beneficiaryOf(given: Given): Pick<Written, "beneficiary"> {

@@ -8,6 +8,7 @@ import type { ClusterConfig, Config } from "../core/config/config.ts";
 import { listAt } from "../core/json/json.ts";
 import { roleOf } from "../core/kube/role.ts";
 import type { Rule as PolicyRule } from "../core/policy/policy.ts";
+import { promotionVerb } from "../core/records/promotion.ts";
 import type { AccessRule, AnyAction } from "../core/verbs/action.ts";
 import type { ListedKind } from "../kubernetes/rbac.ts";
 import type { ReadRule } from "../kubernetes/rbac-own.ts";
@@ -46,6 +47,7 @@ function isReadForRules({ policy }: Config, { name }: AnyAction): boolean {
 }
 
 function isConfigured({ file, runbooks }: Config, { name, system, asks }: AnyAction): boolean {
+  if (name === promotionVerb) return file.promotion !== undefined;
   if (name === "rotate") return runbooks.length > 0;
   const own = name === "resize" || name === "query clusters" ? "query-engine" : system;
   const systems = own === undefined ? asks : [own];

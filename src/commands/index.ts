@@ -19,6 +19,7 @@ import { help } from "./help/help.ts";
 import { incidentVerbs } from "./incidents/index.ts";
 import { people } from "./people/index.ts";
 import { withPhrases } from "./phrases/index.ts";
+import { promotionVerbs } from "./promotion/index.ts";
 import { qualityVerbs } from "./quality/index.ts";
 import { queryClusterVerbs } from "./query-clusters/index.ts";
 import { auditVerbs } from "./record/index.ts";
@@ -64,6 +65,7 @@ const withRolloutNote = (verb: AnyAction): AnyAction =>
 export const verbGroups: readonly VerbGroup[] = withUniqueVerbNames([
   { ...cluster, verbs: (cluster.verbs as unknown as readonly AnyAction[]).map(withSystems) },
   rolloutVerbs,
+  promotionVerbs,
   gitOpsVerbs,
   secretVerbs,
   trafficVerbs,

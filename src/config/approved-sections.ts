@@ -24,6 +24,7 @@ const wholeSections: readonly string[] = [
   "schedules",
   "incidents",
   "agents",
+  "promotion",
 ];
 
 /** The keys of `limits` that need approval: those that decide whose groups count, and the longest delegation. */
@@ -56,7 +57,7 @@ export function completeApprovedParts(parts: JsonObject, file: JsonObject): Json
   if (!isIncomplete(parts)) return parts;
   const own = ["groups", "onCall", "policy", "breakglass", "accounts", "reports", "runbooks", "schedules", "incidents"];
   const leftOpen = Object.entries(partsNeedingApproval(file)).filter(
-    ([name]) => !own.includes(name) && name !== "agents" && name !== "watches",
+    ([name]) => ![...own, "agents", "watches", "promotion"].includes(name),
   );
   return { ...Object.fromEntries(leftOpen), ...parts };
 }

@@ -7,6 +7,7 @@ import { accessProblems } from "./sections/access-checks.ts";
 import { agentOAuthProblems } from "./sections/agent-oauth.ts";
 import { foreignIssuerProblems } from "./sections/on-call.ts";
 import { priceProblems } from "./sections/prices.ts";
+import { promotionProblems } from "./sections/promotion.ts";
 import { retentionProblems } from "./sections/retention.ts";
 import { unlessKnown } from "./suggestion.ts";
 
@@ -21,6 +22,7 @@ export function crossSectionProblems(config: Config): readonly Problem[] {
     ...channelProblems(config),
     ...retentionProblems(config),
     ...priceProblems(config),
+    ...promotionProblems(config),
   ];
 }
 

@@ -23,6 +23,7 @@ import { onCall } from "./sections/on-call.ts";
 import { http, operations } from "./sections/operations.ts";
 import { policy } from "./sections/policy.ts";
 import { prices } from "./sections/prices.ts";
+import { promotion } from "./sections/promotion.ts";
 import { reports } from "./sections/reports.ts";
 import { retention } from "./sections/retention.ts";
 import { runbooks, schedules } from "./sections/runbooks/runbooks.ts";
@@ -56,6 +57,7 @@ export const configuration = s.object("The one configuration file.", ["clusters"
   incidents,
   afterChange,
   prices,
+  promotion,
   policy,
   access,
   breakglass: breakGlass,

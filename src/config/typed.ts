@@ -4,6 +4,7 @@ import { readSetting, type Section } from "../core/config/settings.ts";
 import { type Digest, digestOf } from "../core/json/digest.ts";
 import { type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import { mappedClaims } from "../core/kube/impersonation-claims.ts";
+import { noPromotion } from "../core/records/promotion.ts";
 import { isZone } from "../core/time/zone.ts";
 import { partsNeedingApproval } from "./approved-sections.ts";
 import { configSchemaWith, configuration } from "./schema.ts";
@@ -63,6 +64,7 @@ export function configOf(file: JsonObject, more: readonly Section[] = []): Confi
       read.prices,
       clusters.map(({ name }) => name),
     ),
+    promotion: read.promotion ?? noPromotion,
     runbooks: read.runbooks.map(runbookOf),
     schedules: read.schedules ?? null,
     database: databaseConfig(read.database),

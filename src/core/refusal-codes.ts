@@ -104,6 +104,7 @@ export const refusalCodes = {
   "over-limit": "It exceeds a limit of the policy.",
   "policy-unreadable": "The policy in the configuration file is invalid.",
   frozen: "A freeze is active.",
+  "not-promotable": "The environment before has no healthy version to promote, or the destination can't take it.",
   "gate-closed": "A dataset has no fresh validation that passed, or is in quarantine.",
   "freezes-unknown": "The list of freezes can't be read now, so all changes are refused.",
   "no-such-freeze": "No freeze has that name.",

@@ -54,7 +54,16 @@ export interface Deps {
   /** Returns the configuration sections that follow an accepted change at once, such as access roles and limits. */
   readonly inForce: () => Pick<
     Config,
-    "access" | "limits" | "accounts" | "reports" | "watches" | "runbooks" | "schedules" | "incidents" | "agents"
+    | "promotion"
+    | "access"
+    | "limits"
+    | "accounts"
+    | "reports"
+    | "watches"
+    | "runbooks"
+    | "schedules"
+    | "incidents"
+    | "agents"
   >;
   /** Returns the policy in force. The file may already hold another one that nobody has approved. */
   readonly policy: () => Policy;

@@ -4,6 +4,7 @@
 import { placesOfChange } from "../changes/object-places.ts";
 import type { ObjectRef } from "../core/kube/kube.ts";
 import type { Clusters } from "../core/ports/clusters.ts";
+import { commitIn } from "../core/records/git.ts";
 import { releaseIn } from "../core/records/helm.ts";
 import type { Plan } from "../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../core/refusal.ts";
@@ -27,6 +28,7 @@ import { type Invoked, invoke } from "./parse/invoke.ts";
 import { parse } from "./parse/parse.ts";
 import type { PlanInput } from "./plan/prepare.ts";
 import { aboutPlan, questionAbout, whereOf } from "./plan/question.ts";
+import { throughHelm } from "./promotion-via-helm.ts";
 
 const verb = "rollback";
 
@@ -44,6 +46,10 @@ export async function planTyped(planner: Planner, invoked: Invoked, occasion: Oc
   const ref = invoked.action.name === verb && meant?.kind === "object" ? meant.object : null;
   if (ref?.kind.kind === "Rollout") return ofRollout({ planner, invoked, occasion, ref });
   const plan = await planOf(planner, invoked, occasion);
+  if (!isRefusal(plan) && plan.helmUpgrades !== undefined && commitIn(plan.changes) === undefined) {
+    const planHelm = (command: string) => planCommand({ planner, invoked, occasion }, command);
+    return throughHelm({ invoked, plan }, planHelm, whereOf(planner.deps));
+  }
   if (ref === null) return { invoked, plan };
   const isOwned = isRefusal(plan)
     ? plan.code === "owner-reverts"
@@ -61,7 +67,7 @@ interface Rollback {
   readonly ref: ObjectRef;
 }
 
-const clustersOf = ({ planner, occasion, invoked }: Rollback): Clusters =>
+const clustersOf = ({ planner, occasion, invoked }: Omit<Rollback, "ref">): Clusters =>
   planner.portsFor(occasion.commandContext.person, invoked.action).clusters;
 
 async function ofRollout(rollback: Rollback): Promise<Planned> {
@@ -123,7 +129,7 @@ async function wayOf(clusters: Clusters, ref: ObjectRef): Promise<RollbackRoute 
   return app && appRollbackRoute(live.object, app.object, app.ref);
 }
 
-async function planCommand(rollback: Rollback, command: string): Promise<Planned> {
+async function planCommand(rollback: Omit<Rollback, "ref">, command: string): Promise<Planned> {
   const { planner, invoked: typed, occasion } = rollback;
   const parsed = parse(command, planner.deps.verbs);
   const invoked = isRefusal(parsed)

@@ -1,6 +1,60 @@
-// Shortens image names for titles and tables. The diff shows the full name.
+// Parses and compares image names, and shortens them for titles and tables. The diff shows the full name.
+
+import { at, type Json, listAt, textAt } from "../core/json/json.ts";
 
 /** `registry.acme.example/shop/checkout:v2.41.3` → `checkout:v2.41.3`. */
 export function shortImage(image: string): string {
   return image.split("/").at(-1) ?? image;
+}
+
+export interface ImageName {
+  /** With its registry, as it is written. */
+  readonly repository: string;
+  /** "" where it has none, as for `digest`. */
+  readonly tag: string;
+  readonly digest: string;
+}
+
+export function parseImage(image: string): ImageName {
+  const [named = "", digest = ""] = image.split("@");
+  const [, repository = named, tag = ""] = /^(.*):([^/:]+)$/.exec(named) ?? [];
+  return { repository, tag, digest };
+}
+
+/** `nginx` → `docker.io/library/nginx`, as container runtimes report it (distribution/reference, ParseNormalizedNamed). */
+export function fullRepository(image: string): string {
+  const { repository } = parseImage(image);
+  const hasRegistry = /^([^/]*[.:][^/]*|localhost)\//.test(repository);
+  const full = hasRegistry ? repository.replace(/^index\.docker\.io\//, "docker.io/") : `docker.io/${repository}`;
+  return full.replace(/^docker\.io\/(?=[^/]+$)/, "docker.io/library/");
+}
+
+/** With a digest, the tag does not count: the runtime ignores it. A tag alone is never the same as a digest. */
+export function isSameImage(one: string, other: string): boolean {
+  const version = ({ tag, digest }: ImageName): string => digest || tag || "latest";
+  return fullRepository(one) === fullRepository(other) && version(parseImage(one)) === version(parseImage(other));
+}
+
+/** For a sentence: `checkout:v2`, or `checkout@sha256:` with twelve digits where it has no tag. */
+export function formatVersion(image: string): string {
+  const { repository, tag, digest } = parseImage(shortImage(image));
+  return tag === "" && digest !== "" ? `${repository}@${digest.slice(0, 19)}` : `${repository}${tag && `:${tag}`}`;
+}
+
+/** Container → image, with init containers. */
+export function imagesOfPodSpec(spec: Json | undefined): ReadonlyMap<string, string> {
+  const containers = [...listAt(spec, "containers"), ...listAt(spec, "initContainers")];
+  return new Map(containers.map((one) => [textAt(one, "name"), textAt(one, "image")]));
+}
+
+export const imagesOfWorkload = (workload: Json | undefined): ReadonlyMap<string, string> =>
+  imagesOfPodSpec(at(workload, "spec", "template", "spec"));
+
+/** The containers whose image a change sets, with that image. */
+export function changedImages({
+  before,
+  after,
+}: Readonly<Record<"before" | "after", Json>>): ReadonlyMap<string, string> {
+  const old = imagesOfWorkload(before);
+  return new Map([...imagesOfWorkload(after)].filter(([name, image]) => old.get(name) !== image));
 }

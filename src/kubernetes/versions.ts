@@ -2,7 +2,7 @@
 
 import { listAt, mapAt, numberAt, textAt } from "../core/json/json.ts";
 import type { KubeObject } from "../core/kube/kube.ts";
-import { shortImage } from "./images.ts";
+import { parseImage, shortImage } from "./images.ts";
 
 export type Running = {
   readonly cluster: string;
@@ -56,6 +56,13 @@ export interface ComparedVersions {
   readonly where: readonly { readonly version: string; readonly clusters: readonly string[] }[];
 }
 
+/** A promotion adds the digest to a tag, which makes no other version of it. */
+export function isOneVersion(images: readonly string[]): boolean {
+  const names = images.map((image) => parseImage(shortImage(image)));
+  const digests = new Set(names.map(({ digest }) => digest).filter(Boolean));
+  return digests.size <= 1 && new Set(names.map(({ repository, tag }) => `${repository}:${tag}`)).size <= 1;
+}
+
 /** Differences first, and Kubernetes before workloads. Registries don't count: clusters often pull from their own mirror. */
 export function compareVersions(running: readonly Running[]): readonly ComparedVersions[] {
   const minor = (version: string): string => version.split(".", 2).join(".");
@@ -71,9 +78,7 @@ export function compareVersions(running: readonly Running[]): readonly ComparedV
       );
       return {
         what,
-        differs:
-          new Set(all.map(({ version }) => shortImage(version))).size > 1 ||
-          all.some((one) => one.isRolling || lags(one)),
+        differs: !isOneVersion(all.map(({ version }) => version)) || all.some((one) => one.isRolling || lags(one)),
         where: [...alike].map(([version, some]) => ({ version, clusters: some.map(([cluster]) => cluster).sort() })),
       };
     })

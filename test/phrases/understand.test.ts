@@ -69,6 +69,7 @@ const orders = [
   ["revert BILL to revision 7", "reverted billing to revision 7", "rollback billing --to 7"],
   ["scale billing from 3 to twelve", "scaled billing to 12", "scale billing 12"],
   ["deploy billing v2.1", "deployed billing v2.1", "set image billing *=r.example/billing:v2.1"],
+  ["promote billing to prod", "promoted billing to prod", "promotion billing to production --cluster eu-1"],
   ["trigger month end", "triggered month end", "run cronjob/month-end"],
   ["drain worker 7", "drained worker 7", "drain worker-7"],
   ["mute billing alerts for half an hour", "muted billing alerts", "silence billing for 30m"],

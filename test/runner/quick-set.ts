@@ -137,6 +137,7 @@ export const slowFiles: readonly string[] = [
   "test/features/agents/tables.test.ts",
   "test/features/canary/plan.test.ts",
   "test/features/git/locate/locate.test.ts",
+  "test/features/promotion/policy.test.ts",
   "test/features/watches/alerts/alerts.test.ts",
   "test/features/watches/clusters.test.ts",
   "test/features/watches/commands.test.ts",

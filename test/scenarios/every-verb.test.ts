@@ -61,6 +61,7 @@ const setups = {
 const unplanned = {
   "helm upgrade": "it needs the real helm: helm.real.ts",
   "helm test": "it needs the real helm: helm.real.ts",
+  promotion: "it needs a second cluster: promotion.test.ts",
   "policy apply": "it needs a changed file: policy-change.test.ts",
   unsilence: "its id is not known when runbooks are loaded: alerts.test.ts",
   "workflow deploy": "it needs a GitHub App: github-actions.test.ts",

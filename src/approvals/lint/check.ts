@@ -8,6 +8,7 @@ import { beneficiaryProblems } from "./beneficiary.ts";
 import { breakGlassProblems } from "./break-glass.ts";
 import { ciProblems } from "./ci.ts";
 import { gateProblems } from "./gate.ts";
+import { healthProblems } from "./health.ts";
 import { incidentProblems } from "./incident.ts";
 import { limitProblems } from "./limits.ts";
 import { matchProblems } from "./match.ts";
@@ -54,6 +55,7 @@ function ruleProblems(rule: Rule, index: number, facts: PolicyFacts): readonly P
     ...incidentProblems(rule, index, facts),
     ...ciProblems(rule, index, facts),
     ...gateProblems(rule, index, facts),
+    ...healthProblems(rule, index, facts),
     ...waitingProblems(rule, index, facts),
     ...(rule.effect.kind === "deny" ? denialProblems(rule.match, [...path, "when"]) : []),
   ];

@@ -50,6 +50,8 @@ const further = [
   "incident",
   "ci",
   "quality",
+  "healthy",
+  "notHealthy",
 ] as const;
 
 /** Whether `outer` surely matches everything that `inner` matches. */

@@ -120,7 +120,7 @@ function asksNothingElse(match: Match): boolean {
     ...times,
   ].map((list) => list ?? []);
   const maps = [match.labels, match.args];
-  if (match.quality !== undefined) return false;
+  if ((match.quality ?? match.healthy ?? match.notHealthy) !== undefined) return false;
   if (match.if !== undefined || match.ci !== undefined || match.beneficiary !== undefined) return false;
   return [...lists, ...others].every((list) => list.length === 0) && maps.every((map) => Object.keys(map).length === 0);
 }

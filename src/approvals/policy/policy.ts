@@ -15,6 +15,7 @@ import { type Matched, matchQuestion, withRollouts } from "./match.ts";
 import { bothWays } from "./match-agent.ts";
 import { ciConditions } from "./match-ci.ts";
 import { formatGateReason, gateConditions, isGate } from "./match-gate.ts";
+import { formatHealthDenial, healthConditions } from "./match-health.ts";
 import { incidentConditions } from "./match-incident.ts";
 import { formatUncertainDenial, type MatchedRule, noRule } from "./no-rule.ts";
 import { stepQuestionsOf, withPart, withStep } from "./steps.ts";
@@ -141,7 +142,7 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
           reason: formatGateReason(rule, question),
           ...shared,
         };
-      const reason = `${rule.effect.reason}${formatUncertainDenial(rule, question)}`;
+      const reason = `${rule.effect.reason}${formatHealthDenial(rule.match, question)}${formatUncertainDenial(rule, question)}`;
       return {
         kind: "deny",
         code: "denied-by-policy",
@@ -238,6 +239,7 @@ function matchRule(rule: Rule, { rules }: Policy, question: Question): Matched {
     ...ofIncidents(place),
     ...ciConditions(rule.match, question),
     ...gateConditions(rule.match, question),
+    ...healthConditions(rule.match, question),
   ]);
   return rule.limits === undefined ? matched : withRollouts(rule.name, matched);
 }

@@ -17,6 +17,7 @@ export function stepQuestionsOf({
   ci,
   gates,
   repository,
+  healthyMs,
 }: Question): readonly (Question & StepQuestion)[] {
   return steps.map((step) => ({
     ...step,
@@ -27,6 +28,7 @@ export function stepQuestionsOf({
     ...(ci === undefined ? {} : { ci }),
     ...(gates === undefined ? {} : { gates }),
     ...(repository === undefined ? {} : { repository }),
+    ...(healthyMs === undefined ? {} : { healthyMs }),
     ...(reason === undefined ? {} : { reason }),
   }));
 }

@@ -55,6 +55,7 @@ export function readGiven(given: Given, path: Path, context: GivenContext): Read
       ...(given.ci === undefined ? {} : { ci: given.ci }),
       ...(given.quality === undefined ? {} : { gates: given.quality }),
       ...(given.repository === undefined ? {} : { repository: given.repository }),
+      ...(given.healthy === undefined ? {} : { healthyMs: given.healthy }),
       risks: given.risks,
       ...(given.newRisks === undefined ? {} : { newRisks: given.newRisks }),
       dryRun: given.dryRun ?? parsedCommand.dryRun,
@@ -124,9 +125,13 @@ function placesIn(given: Given, command: ReadCommand, { path, context }: Here): 
   const hasScope =
     (flags.cluster ?? channel.cluster) !== null || (hasDefault && (flags.namespace ?? channel.namespace) !== null);
   const targets = named.length === 0 && hasScope ? [{ name: "", spec: { kinds: [], scope: "place" } } as const] : named;
+  const flagsFor = ({ inEnvironment = "" }: Typed["spec"]): Scope => {
+    const there = context.clusters.find(({ environment }) => environment === args[inEnvironment]);
+    return { ...flags, cluster: flags.cluster ?? there?.name ?? null };
+  };
   const read = targets.map(({ name, spec }) => ({
     path: given.command === undefined ? [...path, "args", name] : [...path, "command"],
-    ...readTypedPlace(args[name] ?? "", { spec, flags, channel }, context),
+    ...readTypedPlace(args[name] ?? "", { spec, flags: flagsFor(spec), channel }, context),
   }));
   return {
     places: read.map((one) => ("says" in one ? one : one.place)),

@@ -72,6 +72,10 @@ export const given = s.object("What is asked: a `command`, or a `verb` with its 
     "Gates by dataset: `production:reporting/orders`. Default: unknown.",
     s.choice(gateResults)("The result."),
   ),
+  healthy: s.map(
+    "How long the new images have been healthy, by environment: `staging: 45m`. Default: unknown.",
+    s.duration("The time; `0s` if they do not run there."),
+  ),
   incident: s.object("An open incident. Default: none.", ["severity"], {
     severity: s.choice(severities)("Its severity."),
     on: s.text("What it is about: `cluster:namespace/` or `cluster:`. Default: the first place."),

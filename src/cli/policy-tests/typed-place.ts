@@ -16,7 +16,7 @@ export interface Scope {
 }
 
 export interface Typed {
-  readonly spec: Pick<TargetSpec, "kinds" | "scope">;
+  readonly spec: Pick<TargetSpec, "kinds" | "scope" | "inEnvironment">;
   readonly flags: Scope;
   readonly channel: Scope;
 }

@@ -37,6 +37,7 @@ export const deliveryPhrases: PhraseTable = {
       ],
     },
   ],
+  promotion: { context: "image version build", samples: ["promote WORKLOAD CLUSTER"] },
   abort: {
     context: "canary rollout",
     samples: ["abort|pull_the_plug ROLLOUT", "STOP|call_off|back_out|bail|ditch|scrap|pull ROLLOUT|canary !REQUEST"],

@@ -3,11 +3,13 @@
 import { notRead } from "../../changes/render/gaps.ts";
 import { folded } from "../../core/messages/folded.ts";
 import { bold, message, type Piece } from "../../core/messages/message.ts";
+import { buttonRow } from "../../core/messages/notice.ts";
 import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { checkNeeds } from "../../core/verbs/check.ts";
 import { optionalWord } from "../../core/verbs/params.ts";
+import { type Behind, workloadsBehind } from "../../features/promotion/model/behind.ts";
 import { readVersions } from "../../features/upgrades/model/read-versions.ts";
 import { acrossParams, targetsAcross } from "../../kubernetes/live/across-clusters.ts";
 import { type ComparedVersions, compareVersions } from "../../kubernetes/versions.ts";
@@ -22,13 +24,16 @@ export const versions = defineRead({
     name: optionalWord({ usage: "TEXT", summary: "only what has this in its name or image" }),
     ...acrossParams,
   },
-  needs: checkNeeds,
+  needs: [...checkNeeds, "promotions"],
   looksAt: async ({ clusters }, args) => targetsAcross(clusters, args),
   observe: async (ports, args, { person }) => {
     const targets = targetsAcross(ports.clusters, args);
-    return isRefusal(targets) ? targets : readVersions({ ports, person }, targets);
+    if (isRefusal(targets)) return targets;
+    const read = await readVersions({ ports, person }, targets);
+    const behind = workloadsBehind(read.running, ports.promotions.order, ports.clusters.all());
+    return { ...read, behind, mayPromote: behind.length > 0 && ports.promotions.mayPromote() };
   },
-  answer: ({ running, gaps }, { name = "" }) => {
+  answer: ({ running, gaps, behind, mayPromote }, { name = "" }) => {
     const all = compareVersions(running).filter(
       ({ what, where }) => what.includes(name) || where.some(({ version }) => version.includes(name)),
     );
@@ -41,6 +46,10 @@ export const versions = defineRead({
     return message(says, [
       { kind: "text", icon: different.length > 0 ? "warn" : "info", text: [says] },
       ...notRead(gaps),
+      ...behindParts(
+        behind.filter(({ target, moves }) => [target, ...moves].some((text) => text.includes(name))),
+        { mayPromote },
+      ),
       ...(different.length === 0
         ? []
         : [
@@ -50,6 +59,20 @@ export const versions = defineRead({
     ]);
   },
 });
+
+const behindShown = 10;
+
+function behindParts(all: readonly Behind[], { mayPromote }: { readonly mayPromote: boolean }): readonly Piece[] {
+  const parts = all.slice(0, behindShown).flatMap(({ target, name, environment, before, moves }): readonly Piece[] => {
+    const value = `promote ${target} to ${environment}`;
+    return [
+      { kind: "text", text: [bold(target), ` is behind ${before}: ${moves.join(", ")}`] },
+      ...buttonRow(mayPromote ? [{ action: "run-command", label: `Promote ${name}`, value }] : []),
+    ];
+  });
+  const more = `${all.length - behindShown} more are behind. To see them, add a name or -n NAMESPACE.`;
+  return all.length > behindShown ? [...parts, { kind: "small", text: [more] }] : parts;
+}
 
 const linesOf = ({ what, where }: ComparedVersions): readonly Piece[] => [
   {

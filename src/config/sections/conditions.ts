@@ -9,7 +9,7 @@ import type { Severity } from "../../core/records/incident.ts";
 import { severities } from "../../core/records/incident.ts";
 import { datasetPattern, gateResults } from "../../core/records/quality.ts";
 import { verbNamed } from "../../core/verbs/verb-aliases.ts";
-import { assurance, groups, weekly, weeklyWindow } from "../kinds.ts";
+import { assurance, groups, name, weekly, weeklyWindow } from "../kinds.ts";
 
 const labelValue = s.kind<string>({ type: "string", maxLength: 63 });
 const risks = s.namesOf<RiskKind>();
@@ -100,6 +100,16 @@ const aboutRequest = {
 
 export const condition = s.optional(matches, aboutRequest);
 
+const health = (description: string) =>
+  s.object(
+    `${description} Only for \`promotion\` and \`set image\`: see docs/use/delivery/promotion.md.`,
+    ["in", "for"],
+    {
+      in: name("An environment.", { examples: ["staging"] }),
+      for: s.duration("How long all pods of the same workload there have been ready with these images."),
+    },
+  );
+
 export const ruleCondition = s.optional(matches, {
   ...aboutRequest,
   ci: s.object(
@@ -122,6 +132,8 @@ export const ruleCondition = s.optional(matches, {
     account: s.text("The account whose rights read the gate, from `accounts`. Default: the requester's rights."),
     is: s.choice(gateResults)("The result that matches.", { default: "passed" }),
   }),
+  healthy: health("The new images have been healthy in an environment for at least this long."),
+  notHealthy: health("The new images have not been healthy in an environment for this long."),
   incident: s.choice(["open"])(
     "An incident about the place is open or mitigated. Only for changes: see docs/use/incidents/incident-powers.md.",
   ),

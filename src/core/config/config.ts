@@ -8,6 +8,7 @@ import type { AccessConfig } from "../records/access.ts";
 import type { AfterChangeConfig } from "../records/after-change.ts";
 import type { AgentsConfig } from "../records/agent.ts";
 import type { IncidentsConfig } from "../records/incident.ts";
+import type { PromotionConfig } from "../records/promotion.ts";
 import type { WatchTopic } from "../records/watch.ts";
 import type { Runbook } from "../runbooks/runbook.ts";
 import type { AuthConfig } from "./auth.ts";
@@ -35,6 +36,7 @@ export interface Config {
   readonly reports: readonly ReportConfig[];
   readonly watches: WatchesConfig;
   readonly incidents: IncidentsConfig;
+  readonly promotion: PromotionConfig;
   /** One entry per cluster. Empty if the file has no price list. */
   readonly prices: readonly (Prices & { readonly cluster: string })[];
   readonly runbooks: readonly Runbook[];

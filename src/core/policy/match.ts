@@ -4,6 +4,7 @@ import type { GroupName } from "../ids.ts";
 import type { Assurance } from "../person.ts";
 import type { CiCondition } from "../records/ci.ts";
 import type { Severity } from "../records/incident.ts";
+import type { HealthCondition } from "../records/promotion.ts";
 import type { GateCondition } from "../records/quality.ts";
 import type { Calendar, WeeklyWindow } from "./policy-times.ts";
 import type { Question } from "./question.ts";
@@ -71,6 +72,8 @@ export interface Match {
   readonly incident?: readonly Severity[];
   readonly ci?: CiCondition;
   readonly quality?: GateCondition;
+  readonly healthy?: HealthCondition;
+  readonly notHealthy?: HealthCondition;
   /** Conditions on the person who gains access. That is the requester, unless it is requested for somebody else. */
   readonly beneficiary?: PersonMatch;
 }

@@ -50,6 +50,8 @@ export interface Question {
   readonly ci?: Readonly<Record<string, CiResult>>;
   /** By dataset. A missing gate restricts, and permits nothing. */
   readonly gates?: Readonly<Record<string, GateResult>>;
+  /** By environment: how long all images that it sets have been healthy there. A missing time restricts, and permits nothing. */
+  readonly healthyMs?: Readonly<Record<string, number>>;
 }
 
 /** Turns a question into a `diff` read. Anybody who may `diff` its places may see its plan. */

@@ -14,6 +14,13 @@ export interface ChartArchive {
   readonly bytes: Uint8Array;
 }
 
+export interface ImageVersion {
+  /** With its registry. */
+  readonly repository: string;
+  /** A tag or a digest. */
+  readonly version: string;
+}
+
 export interface ChartSource {
   /** As it is configured. Apps and charts name their repositories by it. */
   readonly url?: string;
@@ -21,6 +28,8 @@ export interface ChartSource {
   offers(name: string): boolean;
   /** Downloads what has that version now. null: it has none, or none that the bot may see. */
   fetch(chart: ChartVersion, manifests: Manifests): Promise<ChartArchive | null | Refusal>;
+  /** Of an OCI registry: the labels and annotations of a container image in it. Empty if it has none, or they can't be read. */
+  imageLabels?(image: ImageVersion): Promise<Readonly<Record<string, string>>>;
 }
 
 export interface ChartRepository extends ChartSource {

@@ -192,6 +192,8 @@ export interface Draft {
   readonly decidedAs?: Invocation;
   /** A rule must allow this command too. It gives the arguments for the verb's `alsoDecidedAs`, or adds to it. */
   readonly alsoDecidedAs?: Invocation | readonly Invocation[];
+  /** For a promotion of what Helm owns: the `helm upgrade` commands that may make this change. One is requested in its place. */
+  readonly helmUpgrades?: readonly string[];
   /** The bot undoes the change by itself. */
   readonly end?: PlannedEnd;
   /** What it runs or deploys: rules can ask for its CI result. */

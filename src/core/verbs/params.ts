@@ -68,6 +68,8 @@ export interface TargetSpec {
   readonly endsText?: string;
   /** Names a parameter in another language. If that is one plain word, this target follows it: `errors checkout`. */
   readonly afterName?: string;
+  /** Names the parameter with the environment in which the target is looked for. */
+  readonly inEnvironment?: string;
 }
 
 /** What a resolved target is: one object, or for reads a scope. */
@@ -206,6 +208,7 @@ function resolved<T>(spec: TargetSpec & { readonly summary: string }, isOptional
       ...(spec.afterName === undefined ? {} : { afterName: spec.afterName }),
       ...(spec.mayBeginWithCluster === undefined ? {} : { mayBeginWithCluster: spec.mayBeginWithCluster }),
       ...(spec.isInSeveralClusters && { isInSeveralClusters: true }),
+      ...(spec.inEnvironment === undefined ? {} : { inEnvironment: spec.inEnvironment }),
       ...(spec.mayBeGone === undefined ? {} : { mayBeGone: spec.mayBeGone }),
     },
     read: () => {

@@ -34,6 +34,8 @@ const byParam: ReadonlyMap<string, string> = new Map([
   ["helm diff.from", "From revision"],
   ["helm diff.to", "To revision"],
   ["helm upgrade.set", "Values"],
+  ["promotion.from", "From environment"],
+  ["promotion.to", "To environment"],
   ["shorten.to", "New length"],
   ["extend.for", "How much longer"],
   ...["validate", "quarantine", "unquarantine"].map((verb) => [`${verb}.target`, "Dataset"] as const),

@@ -11,6 +11,7 @@ import { findAccessScope } from "./access-place.ts";
 import { commandText } from "./command-text.ts";
 import { backToText, isText } from "./last-word.ts";
 import type { Parsed } from "./parsed.ts";
+import { inEnvironment } from "./promotion.ts";
 import { resolveTarget } from "./resolve.ts";
 import { resolveInClusters } from "./several-clusters.ts";
 import { readTarget } from "./target.ts";
@@ -40,6 +41,8 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
     if (param.target === undefined) continue;
     const resolve = param.target.isInSeveralClusters ? resolveInClusters : resolveTarget;
     const find = param.target.scope === "place" ? findAccessScope : resolve;
+    const search = inEnvironment({ clusters, context }, parsed, key);
+    if (isRefusal(search)) return search;
     const wanted = {
       verb: parsed.action.name,
       text: typed[key],
@@ -47,10 +50,10 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
       cluster: parsed.cluster ?? parsed.typed.cluster ?? null,
       namespace: parsed.namespace,
       spec: param.target,
-      context,
+      context: search.context,
       commandWith: (text: string) => commandText(parsed.action, { ...parsed.typed, [key]: text }, parsed),
     };
-    let target = await find(clusters, wanted);
+    let target = await find(search.clusters, wanted);
     if (isRefusal(target) && isText(param.target, target) && typed[key] !== undefined) {
       backToText(param.target, typed, key);
       target = await find(clusters, { ...wanted, text: undefined });

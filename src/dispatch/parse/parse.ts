@@ -1,5 +1,6 @@
 // Parses a command's text into its verb and the text typed for each parameter.
 
+import { promotionVerb } from "../../core/records/promotion.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -11,6 +12,7 @@ import { fromDataosCtl } from "./dataos-ctl.ts";
 import { splitLastWord } from "./last-word.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
 import { assignPositionalArgs, hasValidArgs } from "./positional-args.ts";
+import { namesEnvironment } from "./promotion.ts";
 import { proseParam, splitFlagsFromProse, withBareFlag } from "./prose.ts";
 import { questionAsCommand } from "./question.ts";
 import { readFlags } from "./read-flags.ts";
@@ -29,7 +31,10 @@ export function parse(slackText: string, verbs: Verbs): Parsed | Refusal {
   if (isRefusal(said)) return said;
   const found = findVerb(withRunbook(questionAsCommand(said)), verbs);
   if (isRefusal(found)) return found;
-  return parseArguments(found.action, found.rest);
+  const parsed = parseArguments(found.action, found.rest);
+  const isPromotion = found.action.name === "promote" && isRefusal(parsed) && namesEnvironment(found.rest);
+  const promotion = isPromotion ? verbs.get(promotionVerb) : undefined;
+  return promotion === undefined ? parsed : parseArguments(promotion, found.rest);
 }
 
 /** Returns null for a verb that takes neither prose nor text in another language. */

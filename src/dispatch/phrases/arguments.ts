@@ -87,6 +87,15 @@ const scope: Reader = (said) => {
   return place[0] === undefined ? undefined : [place.filter((part) => part !== undefined).join("/")];
 };
 
+/** The environment of the cluster that is named after “to”. */
+const destination: Reader = (said) => {
+  const named = said.named.mentions.find(
+    ({ words: [word] }) => said.words.findLast(({ to }) => word !== undefined && to <= word.from)?.text === "to",
+  );
+  const environment = named?.names.find(({ kind }) => kind === "cluster")?.environment;
+  return environment === undefined ? undefined : [environment];
+};
+
 /** By `KEY USAGE`, or else by `USAGE`. */
 const readers: Readonly<Record<string, Reader>> = {
   N: () => undefined,
@@ -106,6 +115,7 @@ const readers: Readonly<Record<string, Reader>> = {
   "over DURATION": first("DURATION"),
   "for DURATION": span,
   "to DURATION": span,
+  "to ENVIRONMENT": destination,
   "until TIME": (said) => taken(of(said, "TIME").find((word) => /^(?:until|till?)$/.test(before(said, word)))),
   REQUEST: first("REQUEST"),
   GRANT: first("REQUEST"),

@@ -8,7 +8,7 @@ import type { FileAnswer, FileRequest, JsonApi } from "../https/json.ts";
 import { archiveOf, download, isSafeFrom, maxArchiveBytes } from "./download.ts";
 
 const chartLayers = ["application/vnd.cncf.helm.chart.content.v1.tar+gzip", "application/tar+gzip"];
-const small = { maxBytes: 1_000_000, timeoutMs: 8_000 };
+export const small = { maxBytes: 1_000_000, timeoutMs: 8_000 };
 
 export async function examine(api: JsonApi): Promise<Refusal | null> {
   const got = await signedIn(api, new URL("/v2/", api.base), { ask: small, scope: null });
@@ -49,7 +49,7 @@ interface SignedIn {
 }
 
 /** The first call has no credential, so that the registry says which kind it wants. */
-async function signedIn(
+export async function signedIn(
   api: JsonApi,
   url: URL,
   { ask, scope }: { readonly ask: FileRequest; readonly scope: string | null },

@@ -45,5 +45,8 @@ function open(api: JsonApi, { url = "", charts }: Settings): Repository {
     offers: (name) => charts?.includes(name) ?? true,
     fetch: async (chart, manifests) => (await protocol()).fetchChart(api, chart, manifests),
     examine: async () => (await protocol()).examine(api),
+    ...(url.startsWith("oci:") && {
+      imageLabels: async (image) => (await import("./image-labels.ts")).imageLabels(api, image),
+    }),
   };
 }

@@ -1,0 +1,53 @@
+// Evaluates a rule's condition on how long new images have been healthy elsewhere. Unknown health restricts, and permits nothing.
+
+import type { Match } from "../../core/policy/match.ts";
+import type { Policy, Question } from "../../core/policy/policy.ts";
+import { formatDuration } from "../../core/time/duration.ts";
+import { type Condition, makeCondition, yesOrNo } from "./condition.ts";
+import { expandQuestion } from "./implied.ts";
+import { matchQuestion } from "./match.ts";
+import { bothWays } from "./match-agent.ts";
+
+export function healthKeysOf({ healthy, notHealthy }: Match) {
+  return [
+    ...(healthy === undefined ? [] : [{ ...healthy, key: "healthy" } as const]),
+    ...(notHealthy === undefined ? [] : [{ ...notHealthy, key: "notHealthy" } as const]),
+  ];
+}
+
+function healthyMsIn({ healthyMs = {} }: Question, environment: string): number | undefined {
+  return Object.hasOwn(healthyMs, environment) ? healthyMs[environment] : undefined;
+}
+
+export function healthConditions(match: Match, question: Question): readonly Condition[] {
+  return healthKeysOf(match).map(({ key, in: environment, forMs }) => {
+    const ms = healthyMsIn(question, environment);
+    return makeCondition(
+      `healthy in ${environment}`,
+      ms === undefined ? "not known" : formatDuration(ms),
+      [`${key === "healthy" ? "at least" : "less than"} ${formatDuration(forMs)}`],
+      ms === undefined ? "open" : yesOrNo(key === "healthy" ? ms >= forMs : ms < forMs),
+    );
+  });
+}
+
+/** The environments whose health can change the decision. Other requests read no pods. */
+export function healthNeeded(policy: Policy, question: Question): readonly string[] {
+  const needed = policy.rules.flatMap(({ name, match }) => {
+    const environments = healthKeysOf(match).map((one) => one.in);
+    const mayMatch = (part: Question) => matchQuestion(name, match, "denies", part).places.size > 0;
+    return environments.length > 0 && expandQuestion(policy, question).flatMap(bothWays).some(mayMatch)
+      ? environments
+      : [];
+  });
+  return [...new Set(needed)];
+}
+
+/** Text to add to the reason of a rule that denies; "" if it does not ask about health. */
+export function formatHealthDenial({ notHealthy }: Match, question: Question): string {
+  if (notHealthy === undefined) return "";
+  const ms = healthyMsIn(question, notHealthy.in);
+  if (ms === undefined) return ` The health of these images in ${notHealthy.in} is not known.`;
+  if (ms === 0) return ` No healthy workload runs exactly these images in ${notHealthy.in}.`;
+  return ` These images have been healthy in ${notHealthy.in} for ${formatDuration(ms)} of ${formatDuration(notHealthy.forMs)}.`;
+}

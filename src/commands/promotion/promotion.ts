@@ -1,0 +1,136 @@
+// `promote WORKLOAD to ENVIRONMENT`: gives a workload the images that it runs in the environment before.
+
+import { formatObjectInProse } from "../../changes/drafts/change.ts";
+import { exactName, fullName, type ObjectRef } from "../../core/kube/kube.ts";
+import type { Ports } from "../../core/ports/index.ts";
+import { formatReleaseArgs } from "../../core/records/helm.ts";
+import { allObjectChanges, type Change, type Draft, type PlannedChange } from "../../core/records/plan.ts";
+import { environmentBefore, promotionVerb } from "../../core/records/promotion.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { defineChange } from "../../core/verbs/action.ts";
+import { flag, target, withKeyword, word } from "../../core/verbs/params.ts";
+import { helmReleaseOf } from "../../kubernetes/gitops/claimed-owners.ts";
+import { mergedValues } from "../../kubernetes/helm-values.ts";
+import { changedImages, formatVersion, imagesOfWorkload } from "../../kubernetes/images.ts";
+import type { Live } from "../../kubernetes/live/live.ts";
+import { setImage } from "../cluster/set-image.ts";
+import { workloads } from "../cluster/workloads/workloads.ts";
+import { findChangeable } from "../helm/releases/plan.ts";
+import { holderOf } from "../rollouts/argo/template.ts";
+import { type Chosen, chooseImages } from "./choose-images.ts";
+import { guessSettings } from "./helm-values.ts";
+
+export const promotion = defineChange({
+  name: promotionVerb,
+  intent: "set image",
+  alsoDecidedAs: ["set image"],
+  // The approvers of a runbook or a schedule would not see the images that it promotes later.
+  usableBy: ["agents"],
+  stops: false,
+  schema: 1,
+  access: setImage.access ?? [],
+  summary: "Promote the images that run in the environment before",
+  examples: [
+    "promote checkout to production",
+    "promote shop/checkout from staging to production because it passed the tests",
+  ],
+  params: {
+    target: target({ kinds: workloads, scope: "object", summary: "the workload or Rollout", inEnvironment: "to" }),
+    from: withKeyword("from", flag({ usage: "ENVIRONMENT", summary: "only if this is the environment before" })),
+    to: withKeyword("to", word({ usage: "ENVIRONMENT", summary: "the environment that gets the images" })),
+  },
+  needs: ["clusters", "manifests", "pastChanges", "checks", "clock", "promotions"],
+  observe: async (ports, args, context): Promise<Draft | Refusal> => {
+    const from = sourceEnvironment(ports, args);
+    if (isRefusal(from)) return from;
+    const live = await setImage.observe(ports, { target: args.target, images: "", undoIfWorse: false }, context);
+    if (isRefusal(live)) return live;
+    const holder = holderOf(live);
+    if (isRefusal(holder)) return holder;
+    const { approved } = context;
+    const chosen = approved ? asApproved(approved, holder, from) : await chooseImages(ports, { live, holder, from });
+    if (isRefusal(chosen)) return chosen;
+    const images = [...chosen.images].map(([name, image]) => `${name}=${image}`).join(" ");
+    const patch = setImage.decide(live, { target: args.target, images, undoIfWorse: false }, context);
+    if (isRefusal(patch)) return patch;
+    const isOfApp = patch.risks.some(({ kind }) => kind === "gitops-owns");
+    const helmUpgrades = isOfApp || approved ? null : await helmUpgradesFor(ports, holder, chosen);
+    if (isRefusal(helmUpgrades)) return helmUpgrades;
+    const versions = [...new Set([...chosen.images.values()].map(formatVersion))].join(", ");
+    const asSetImage = { verb: setImage.name, args: { target: exactName(live.ref), images } };
+    return {
+      ...patch,
+      title: `Promote ${versions} from ${from} to ${formatObjectInProse(live.ref)}`,
+      highlights: chosen.highlights,
+      // A rule that demands health in staging would deny `set image` with the old images.
+      undo: {
+        kind: "command",
+        invocation: { verb: "rollback", args: { target: fullName(live.ref) } },
+        says: "Roll it back",
+      },
+      alsoDecidedAs: [asSetImage, patch.alsoDecidedAs ?? []].flat(),
+      ...(helmUpgrades && { helmUpgrades }),
+    };
+  },
+  decide: (planned) => planned,
+});
+
+function sourceEnvironment(
+  { clusters, promotions: { order } }: Pick<Ports, "clusters" | "promotions">,
+  {
+    target: ref,
+    from: typed,
+    to,
+  }: { readonly target: ObjectRef; readonly from: string | undefined; readonly to: string },
+): string | Refusal {
+  const from = environmentBefore(order, to);
+  if (from === null) {
+    const hint =
+      order.environments.length === 0
+        ? "The bot's admin can list the environments in order, under promotion.environments in the configuration."
+        : `The order is ${order.environments.join(", then ")}.`;
+    return refuse("not-promotable", `No environment comes before ${to}.`, hint);
+  }
+  if (typed !== undefined && typed !== from)
+    return refuse(
+      "not-promotable",
+      `${from} comes before ${to}, not ${typed}.`,
+      `Type \`/ops promote ${fullName(ref)} to ${to}\``,
+    );
+  if (clusters.get(ref.cluster)?.info.environment === to) return from;
+  const hint = `Name the workload that gets the images. It must exist in ${to}: \`/ops versions ${ref.name}\``;
+  return refuse("not-promotable", `${fullName(ref)} is not in ${to}.`, hint);
+}
+
+/** What was approved is what runs, whatever the environment before has got since. */
+function asApproved(approved: readonly Change[], holder: Live, from: string): Chosen | Refusal {
+  // Approved changes have been dry-run.
+  const changes = allObjectChanges(approved as readonly PlannedChange[]);
+  const own = changes.find(({ object }) => fullName(object) === fullName(holder.ref));
+  const images = own === undefined ? new Map<string, string>() : changedImages(own);
+  if (images.size > 0) return { images, highlights: [`These images ran in ${from} when this was first requested.`] };
+  const name = fullName(holder.ref);
+  return refuse(
+    "not-promotable",
+    `The request set no image of ${name}, which now has the pod template.`,
+    "Request it again.",
+  );
+}
+
+/** null where Helm does not own it. */
+async function helmUpgradesFor(
+  ports: Pick<Ports, "clusters" | "manifests">,
+  { ref, object }: Live,
+  { images }: Chosen,
+): Promise<readonly string[] | null | Refusal> {
+  const release = helmReleaseOf(object);
+  if (release === null) return null;
+  const { cluster } = ref;
+  const found = await findChangeable(ports, { release: release.name, namespace: release.namespace, cluster });
+  if (isRefusal(found)) return found;
+  const moves = [...images].map(([name, to]) => ({ from: imagesOfWorkload(object).get(name) ?? "", to }));
+  const guesses = guessSettings(mergedValues(found.current.defaults, found.current.values), moves);
+  return guesses.map(
+    (settings) => `helm upgrade ${formatReleaseArgs({ ...release, cluster })} --set-string ${settings}`,
+  );
+}

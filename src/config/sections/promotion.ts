@@ -1,0 +1,38 @@
+// Defines the `promotion` section: the order in which images go through the environments.
+import type { Config } from "../../core/config/config.ts";
+import * as s from "../../core/config/settings.ts";
+import { name } from "../kinds.ts";
+import { unlessKnown } from "../suggestion.ts";
+
+const namespace = s.kind<string>({ type: "string", pattern: "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$" });
+
+export const promotion = s.object("For `promote WORKLOAD to ENVIRONMENT`.", ["environments"], {
+  environments: s.list(
+    "Environments of clusters, in order. Each takes its images from the one before it.",
+    name("An environment.", { examples: ["staging"] }),
+    { minItems: 2 },
+  ),
+  namespaces: s.list(
+    "Namespaces whose name differs between environments, such as `{ staging: shop-staging, production: shop }`.",
+    s.map("Its name by environment.", namespace("A namespace."), { minProperties: 2 }),
+    { default: [] },
+  ),
+});
+
+export function promotionProblems({ promotion: { environments, namespaces }, clusters }: Config): readonly s.Problem[] {
+  const known = [...new Set(clusters.map(({ environment }) => environment))];
+  const ofOrder = environments.flatMap((one, index) => {
+    const path = ["promotion", "environments", index];
+    const isRepeated = environments.indexOf(one) < index;
+    return isRepeated ? [{ path, says: `“${one}” is listed twice.` }] : unlessKnown(path, "environment", one, known);
+  });
+  const ofNamespaces = namespaces.flatMap((names, index) =>
+    Object.entries(names).flatMap(([environment, called]) => {
+      const path = ["promotion", "namespaces", index, environment];
+      const isRepeated = namespaces.findIndex((other) => other[environment] === called) < index;
+      if (isRepeated) return [{ path, says: `“${called}” is listed twice for ${environment}.` }];
+      return unlessKnown(path, "environment", environment, known);
+    }),
+  );
+  return [...ofOrder, ...ofNamespaces];
+}

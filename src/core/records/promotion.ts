@@ -1,0 +1,33 @@
+// Types for promotion: the order of environments, and a rule's condition on the health of images.
+
+/** The verb's name in rules and the audit log. Not even `promote*` matches it: that was written for Argo Rollouts. */
+export const promotionVerb = "promotion";
+
+export interface PromotionConfig {
+  /** Each takes its images from the one before it. */
+  readonly environments: readonly string[];
+  /** Each entry maps environments to their name for one namespace. */
+  readonly namespaces: readonly Readonly<Record<string, string>>[];
+}
+
+export const noPromotion: PromotionConfig = { environments: [], namespaces: [] };
+
+export interface HealthCondition {
+  /** An environment. */
+  readonly in: string;
+  readonly forMs: number;
+}
+
+/** null for the first one, and for one that is not in the order. */
+export function environmentBefore({ environments }: PromotionConfig, environment: string): string | null {
+  return environments[environments.indexOf(environment) - 1] ?? null;
+}
+
+/** What `namespace` of the environment `of` is called in the environment `other`. */
+export function namespaceIn(
+  { namespaces }: PromotionConfig,
+  other: string,
+  { namespace, of }: { readonly namespace: string; readonly of: string },
+): string {
+  return namespaces.find((names) => names[of] === namespace)?.[other] ?? namespace;
+}

@@ -1,0 +1,36 @@
+// Tells `promote WORKLOAD to ENVIRONMENT` from `promote ROLLOUT`, and looks for its workload in that environment.
+
+import type { Clusters } from "../../core/ports/clusters.ts";
+import { type Refusal, refuse } from "../../core/refusal.ts";
+import type { Parsed } from "./parsed.ts";
+import type { DefaultScope } from "./target-query.ts";
+
+/** “to 100%” and “to the next step” are phrases about a Rollout. */
+const aboutRollout = /^(?:\d+%?|-.*|the|a|all|next|step|full|fully|stable|active|completion|everyone|everybody)$/i;
+
+/** `words` follow `promote`. */
+export function namesEnvironment(words: readonly string[]): boolean {
+  const at = words.findIndex((word) => /^(?:to|because)$/i.test(word));
+  const next = words[at + 1];
+  return words[at]?.toLowerCase() === "to" && next !== undefined && !aboutRollout.test(next);
+}
+
+interface Search {
+  readonly clusters: Clusters;
+  readonly context: DefaultScope;
+}
+
+/** The workload has the same name in each environment. A typed cluster stays, and the verb checks it. */
+export function inEnvironment(search: Search, parsed: Parsed, key: string): Search | Refusal {
+  const { clusters, context } = search;
+  const environment = parsed.typed[parsed.action.params[key]?.target?.inEnvironment ?? ""];
+  if (environment === undefined) return search;
+  const there = clusters.all().filter((info) => info.environment === environment);
+  if (there.length === 0) {
+    const known = [...new Set(clusters.all().map((info) => info.environment))].join(", ");
+    return refuse("not-promotable", `No cluster has the environment “${environment}”.`, `Environments: ${known}`);
+  }
+  if (parsed.cluster !== null || /^[^/]*:/.test(parsed.typed[key] ?? "")) return search;
+  const cluster = there.find(({ name }) => name === context.cluster)?.name ?? null;
+  return { clusters: { ...clusters, all: () => there }, context: { ...context, cluster } };
+}

@@ -1,0 +1,82 @@
+// Tells the policy how long the images that a change sets have been healthy in another environment.
+
+import { expandQuestion } from "../../approvals/policy/implied.ts";
+import { healthNeeded } from "../../approvals/policy/match-health.ts";
+import type { Question } from "../../core/policy/policy.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { isSameImage } from "../../kubernetes/images.ts";
+import { readSource, type SourceQuery } from "./model/source.ts";
+
+type Reader = Pick<Deps, "clusters" | "people" | "policy" | "inForce" | "clock">;
+
+/**
+ * It looks at the images and not at the verb, so a typed `set image`, an `apply` and a `helm upgrade` are held as a
+ * promotion is. They are read again for each decision, with the requester's rights. Of several, the worst counts.
+ */
+export async function withHealth(deps: Reader, question: Question): Promise<Question> {
+  const needed = question.healthyMs === undefined ? healthNeeded(deps.policy(), question) : [];
+  const person = needed.length === 0 ? null : await deps.people.person(question.who.userId);
+  if (person === null || isRefusal(person)) return question;
+  const clusters = deps.clusters.as({ kind: "person", person, role: null });
+  const parts = expandQuestion(deps.policy(), question).filter(({ verb }) => verb === "set image");
+  const known = needed.map(async (environment) => {
+    const elsewhere = parts.filter(({ places }) => places.some((place) => place.environment !== environment));
+    const wanted = workloadImages(elsewhere, { isCommit: question.repository !== undefined });
+    const least = Math.min(
+      ...(await Promise.all(wanted.map((one) => healthyMs(deps, clusters, { ...one, environment })))),
+    );
+    return Number.isFinite(least) ? [[environment, least] as const] : [];
+  });
+  return { ...question, healthyMs: Object.fromEntries((await Promise.all(known)).flat()) };
+}
+
+interface NewImages extends Pick<SourceQuery, "workload"> {
+  /** Container or `*`, and image. */
+  readonly pairs: readonly (readonly string[])[];
+}
+
+const workloads = /^(?:(?:deployments|statefulsets|daemonsets)\.apps|rollouts\.argoproj\.io)$/;
+const apps = /^applications\.argoproj\.io$|\.toolkit\.fluxcd\.io$/;
+
+/**
+ * Only workloads have a health, so a CronJob may get an image only together with a workload. A commit's apps are left out,
+ * since what they render is asked about. Empty if an image is not covered.
+ */
+export function workloadImages(
+  parts: readonly Pick<Question, "args">[],
+  { isCommit }: { readonly isCommit: boolean },
+): readonly NewImages[] {
+  const distinct = new Map(parts.map(({ args }) => [`${args.target} ${args.images}`, args]));
+  const all = [...distinct.values()].map(({ target = "", images = "" }): NewImages => {
+    const [, cluster = "", namespace = "", resource = "", name = ""] =
+      /^([^:]+):([^/]+)\/([^/]+)\/(.+)$/.exec(target) ?? [];
+    const pairs = images
+      .split(" ")
+      .filter(Boolean)
+      .map((pair) => pair.split("="));
+    return { workload: { cluster, namespace, resource, name }, pairs };
+  });
+  const own = all.filter(({ workload }) => workloads.test(workload.resource));
+  const images = own.flatMap(({ pairs }) => pairs.map(([, image]) => image));
+  const isCovered = ({ workload, pairs }: NewImages): boolean =>
+    (isCommit && apps.test(workload.resource)) ||
+    (pairs.length > 0 && pairs.every(([, image]) => images.includes(image)));
+  return all.every(isCovered) ? own : [];
+}
+
+/** 0 where they do not run there or are not healthy, and NaN where that is not known. */
+async function healthyMs(
+  deps: Reader,
+  clusters: Clusters,
+  { workload, pairs, environment }: NewImages & { readonly environment: string },
+): Promise<number> {
+  const source = await readSource(clusters, { order: deps.inForce().promotion, workload, environment });
+  if (isRefusal(source)) return source.code === "not-promotable" ? 0 : Number.NaN;
+  const runsThere = ([container = "", image = ""]: readonly string[]): boolean => {
+    const there = container === "*" ? [...source.images.values()] : [source.images.get(container) ?? ""];
+    return there.every((one) => isSameImage(one, image));
+  };
+  return pairs.every(runsThere) ? Math.max(0, deps.clock.now() - (source.healthySince ?? Number.NaN)) : 0;
+}

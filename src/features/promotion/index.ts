@@ -1,0 +1,20 @@
+// The feature for promotion: it gives verbs the order of environments, and the policy the health of images.
+import { mayEverUse } from "../../approvals/policy/may-ever.ts";
+import { promotionVerb } from "../../core/records/promotion.ts";
+import type { Feature } from "../../dispatch/feature.ts";
+import { commitLinesFor } from "./commits.ts";
+import { withHealth } from "./health.ts";
+
+export const promotionFeature: Feature = {
+  name: "promotion",
+  ports:
+    ({ deps }) =>
+    (person) => ({
+      promotions: {
+        order: deps.inForce().promotion,
+        mayPromote: () => mayEverUse(deps.policy(), promotionVerb, "change", person),
+        commitLines: commitLinesFor(deps, person),
+      },
+    }),
+  facts: withHealth,
+};

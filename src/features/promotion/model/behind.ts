@@ -1,0 +1,58 @@
+// Finds the workloads that run other images than in the environment before theirs.
+
+import type { ClusterInfo } from "../../../core/ports/clusters.ts";
+import { environmentBefore, namespaceIn, type PromotionConfig } from "../../../core/records/promotion.ts";
+import { formatVersion, parseImage } from "../../../kubernetes/images.ts";
+import { isOneVersion, type Running } from "../../../kubernetes/versions.ts";
+
+export interface Behind {
+  /** `production:shop/deployment/checkout` */
+  readonly target: string;
+  readonly name: string;
+  readonly environment: string;
+  readonly before: string;
+  /** `checkout:v1 → checkout:v2`, for each container. */
+  readonly moves: readonly string[];
+}
+
+/** By the pod templates alone. Left out: what is being rolled out, and what has a higher version number than before it. */
+export function workloadsBehind(
+  running: readonly Running[],
+  order: PromotionConfig,
+  clusters: readonly ClusterInfo[],
+): readonly Behind[] {
+  const containers = running.flatMap((one) => {
+    const [, namespace = "", kind, name = "", container = name] = workloadPattern.exec(one.what) ?? [];
+    const environment = clusters.find((info) => info.name === one.cluster)?.environment ?? "";
+    const target = `${one.cluster}:${namespace}/${kind}/${name}`;
+    const key = `${kind === "rollout" ? "deployment" : kind}/${name} ${container}`;
+    return kind === undefined ? [] : [{ ...one, namespace, name, environment, target, key }];
+  });
+  const byPlace = Map.groupBy(containers, ({ environment, namespace, key }) => `${environment} ${namespace} ${key}`);
+  const moved = containers.flatMap((one) => {
+    const before = environmentBefore(order, one.environment) ?? "";
+    const namespace = namespaceIn(order, before, { namespace: one.namespace, of: one.environment });
+    const sources = byPlace.get(`${before} ${namespace} ${one.key}`) ?? [];
+    const next = sources[0]?.version;
+    if (next === undefined || sources.some(({ isRolling }) => isRolling)) return [];
+    if (!isOneVersion(sources.map(({ version }) => version)) || !isBehind(one.version, next)) return [];
+    return [{ ...one, before, move: `${formatVersion(one.version)} → ${formatVersion(next)}` }];
+  });
+  return [...Map.groupBy(moved, ({ target }) => target).values()].flatMap((all) =>
+    all.slice(0, 1).map(({ target, name, environment, before }) => ({
+      target,
+      name,
+      environment,
+      before,
+      moves: all.map(({ move }) => move),
+    })),
+  );
+}
+
+const workloadPattern = /^([^/]+)\/(deployment|statefulset|daemonset|rollout)\/(\S+)(?: (\S+))?$/;
+
+function isBehind(image: string, next: string): boolean {
+  const [here = "", there = ""] = [image, next].map((one) => /^v?(\d+(?:\.\d+)+)$/.exec(parseImage(one).tag)?.[1]);
+  const isAhead = here !== "" && there !== "" && here.localeCompare(there, "en", { numeric: true }) > 0;
+  return !isAhead && !isOneVersion([image, next]);
+}

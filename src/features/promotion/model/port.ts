@@ -1,0 +1,28 @@
+// The port for promotion, which acts for the person who typed the command.
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import type { PromotionConfig } from "../../../core/records/promotion.ts";
+
+/** One version of a container. */
+export interface Build {
+  readonly image: string;
+  /** Of its workload. They stand in for the image's labels where no configured registry gives those. */
+  readonly annotations: Readonly<Record<string, string>>;
+}
+
+export interface Promotions {
+  /** As it is approved. */
+  readonly order: PromotionConfig;
+  /** Whether a rule could let the person promote. */
+  readonly mayPromote: () => boolean;
+  /**
+   * Redacted lines about the commits between two versions. Empty unless both name the same configured repository and no
+   * rule keeps the person from reading its host. It never refuses.
+   */
+  commitLines(workload: ObjectRef, versions: { readonly from: Build; readonly to: Build }): Promise<readonly string[]>;
+}
+
+declare module "../../../core/ports/index.ts" {
+  interface Ports {
+    readonly promotions: Promotions;
+  }
+}

@@ -1,0 +1,121 @@
+// Reads which images a workload's pods run, and since when all of them are healthy.
+
+import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
+import type { Clusters } from "../../../core/ports/clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
+import {
+  fullRepository,
+  imagesOfPodSpec,
+  imagesOfWorkload,
+  parseImage,
+  shortImage,
+} from "../../../kubernetes/images.ts";
+import { runningPodsOf } from "../../../kubernetes/live/crashing-pods.ts";
+import { clusterOf, type Live } from "../../../kubernetes/live/live.ts";
+import { isRollout } from "../../../kubernetes/live/rollouts.ts";
+import type { WorkloadWithRollouts } from "../../../kubernetes/live/workload-ref.ts";
+import { rolloutStatus } from "../../../kubernetes/rollout-status.ts";
+
+export interface RunningImages {
+  /** The object with the pod template. */
+  readonly holder: Live;
+  /** Container → image, with the digest that the pods report. */
+  readonly images: ReadonlyMap<string, string>;
+  /** When the last of its pods became ready, in ms. null: a pod does not say. */
+  readonly healthySince: number | null;
+}
+
+/** Refuses with `not-promotable` unless the rollout is over, and every pod is ready and runs the same images. */
+export async function readRunning(clusters: Clusters, live: WorkloadWithRollouts): Promise<RunningImages | Refusal> {
+  const { referred: holder = live, rollouts } = live;
+  if (isRefusal(holder)) return holder;
+  const runner = rollouts[0] ?? live;
+  const cluster = clusterOf(clusters, live.ref.cluster);
+  const pods = isRefusal(cluster) ? cluster : await runningPodsOf(cluster, withSelector(runner, holder));
+  return isRefusal(pods) ? pods : runningImagesOf({ holder, runner, pods });
+}
+
+/** A Rollout with a `workloadRef` may leave out its selector. */
+function withSelector(runner: Live, holder: Live): Live {
+  return at(runner.object, "spec", "selector") === undefined ? holder : runner;
+}
+
+interface Seen {
+  readonly holder: Live;
+  /** The object whose controller runs the pods. */
+  readonly runner: Live;
+  readonly pods: readonly KubeObject[];
+}
+
+export function runningImagesOf({ holder, runner, pods: selected }: Seen): RunningImages | Refusal {
+  const name = fullName(runner.ref);
+  const no = (says: string) => refuse("not-promotable", `${name} ${says}.`, `Its state: \`/ops status ${name}\``);
+  // A selector may also match the pods of a Job, or one that somebody started by hand.
+  const pods = selected.filter((pod) => isRunBy(runner, pod));
+  if (!isRolledOut(runner)) return no("is in the middle of a rollout, or not all of its pods are available");
+  if (pods.length === 0) return no("runs no pods");
+  if (pods.some((pod) => textAt(readyOf(pod), "status") !== "True")) return no("has a pod that is not ready");
+  const images = new Map<string, string>();
+  for (const [container, image] of imagesOfWorkload(holder.object)) {
+    if (!pods.every((pod) => runsAsWritten(pod, container, image)))
+      return no(`has a pod that does not run ${shortImage(image)} yet`);
+    const [digest = "", ...others] = new Set(pods.map((pod) => digestOf(pod, container, image)).filter(Boolean));
+    const isPinned = parseImage(image).digest !== "";
+    if (others.length > 0 && !isPinned) return no(`has pods with different digests of ${shortImage(image)}`);
+    images.set(container, isPinned || digest === "" ? image : `${image}@${digest}`);
+  }
+  const since = Math.max(...pods.flatMap(timesOf));
+  return { holder, images, healthySince: Number.isNaN(since) ? null : since };
+}
+
+function isRunBy({ ref }: Live, pod: KubeObject): boolean {
+  return listAt(pod, "metadata", "ownerReferences").some(
+    (owner) =>
+      textAt(owner, "uid") === ref.uid ||
+      (textAt(owner, "kind") === "ReplicaSet" && textAt(owner, "name").replace(/-[^-]+$/, "") === ref.name),
+  );
+}
+
+function isRolledOut({ ref, object }: Live): boolean {
+  if (isRollout(ref)) {
+    const { isSeen, isStable, phase } = rolloutState(object);
+    return isSeen && isStable && phase === "Healthy";
+  }
+  // With the strategy OnDelete there is no rollout, and the pods' images tell.
+  const { kind, done, total } = rolloutStatus(object);
+  const ready = numberAt(object, done, "status", "readyReplicas");
+  return kind === "done" || (kind === "unsupported" && ready >= total);
+}
+
+/** An admission webhook may have changed the pod's registry, or added a digest. */
+function runsAsWritten(pod: KubeObject, container: string, image: string): boolean {
+  const [written, runs] = [image, imagesOfPodSpec(pod.spec).get(container) ?? ""].map((one) =>
+    parseImage(shortImage(one)),
+  );
+  if (written === undefined || written.repository !== runs?.repository) return false;
+  return written.digest === "" ? (written.tag || "latest") === (runs.tag || "latest") : written.digest === runs.digest;
+}
+
+const statusesOf = ({ status }: KubeObject): readonly Json[] => [
+  ...listAt(status, "containerStatuses"),
+  ...listAt(status, "initContainerStatuses"),
+];
+
+/** "" where no registry could serve it: an image that was loaded onto the node has a bare id, or another repository. */
+function digestOf(pod: KubeObject, container: string, image: string): string {
+  const status = statusesOf(pod).find((one) => textAt(one, "name") === container);
+  const id = textAt(status, "imageID").replace(/^docker-pullable:\/\//, "");
+  const pulledFrom = [image, imagesOfPodSpec(pod.spec).get(container) ?? image].map(fullRepository);
+  return /@sha256:[0-9a-f]{64}$/.test(id) && pulledFrom.includes(fullRepository(id)) ? parseImage(id).digest : "";
+}
+
+const readyOf = ({ status }: KubeObject): Json | undefined =>
+  listAt(status, "conditions").find((one) => textAt(one, "type") === "Ready");
+
+/** A container can restart between two reports of its pod's readiness. */
+function timesOf(pod: KubeObject): readonly number[] {
+  const starts = statusesOf(pod).map((one) => textAt(mapAt(one, "state", "running"), "startedAt"));
+  return [textAt(readyOf(pod), "lastTransitionTime"), ...starts.filter(Boolean)].map((time) => Date.parse(time));
+}

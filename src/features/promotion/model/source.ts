@@ -1,0 +1,69 @@
+// Finds what a workload runs in another environment, in every cluster of that environment that has it.
+
+import type { ObjectRef } from "../../../core/kube/kube.ts";
+import { fullName, resourceName } from "../../../core/kube/kube.ts";
+import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
+import { namespaceIn, type PromotionConfig } from "../../../core/records/promotion.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
+import { isSameImage } from "../../../kubernetes/images.ts";
+import { readWithRollouts } from "../../../kubernetes/live/workload-ref.ts";
+import { type RunningImages, readRunning } from "./running.ts";
+
+export interface SourceQuery {
+  readonly order: PromotionConfig;
+  /** The destination. */
+  readonly workload: Pick<ObjectRef, "namespace" | "name"> & { readonly cluster: string; readonly resource: string };
+  readonly environment: string;
+  /** Asked before each workload is read. */
+  readonly checkReadable?: (source: ObjectRef) => Refusal | null;
+}
+
+export interface Source extends RunningImages {
+  readonly names: readonly string[];
+}
+
+/** A service is often a Rollout in production and a Deployment before it. */
+const alike = ["deployments.apps", rolloutResource];
+
+/** A cluster that can't be read refuses the whole, since it may run something else. */
+export async function readSource(clusters: Clusters, query: SourceQuery): Promise<Source | Refusal> {
+  const { order, workload, environment } = query;
+  const of = clusters.get(workload.cluster)?.info.environment ?? "";
+  const namespace = namespaceIn(order, environment, { namespace: workload.namespace ?? "", of });
+  const there = clusters.all().flatMap((info) => (info.environment === environment && clusters.get(info.name)) || []);
+  const read = await Promise.all(there.map((cluster) => readIn(clusters, cluster, { ...query, namespace })));
+  const found = read.filter((one): one is RunningImages => one !== null && !isRefusal(one));
+  const missing = `There is no workload ${namespace}/${workload.name} in ${environment}.`;
+  const hint = `What runs where: \`/ops versions ${workload.name}\``;
+  const [first] = found;
+  const refusal = read.find(isRefusal);
+  if (refusal !== undefined || first === undefined) return refusal ?? refuse("not-promotable", missing, hint);
+  const names = found.map(({ holder }) => fullName(holder.ref));
+  if (!found.every((other) => runsTheSame(first, other)))
+    return refuse("not-promotable", `${names.join(" and ")} do not run the same images.`, hint);
+  const since = Math.max(...found.map(({ healthySince }) => healthySince ?? Number.NaN));
+  return { ...first, names, healthySince: Number.isNaN(since) ? null : since };
+}
+
+async function readIn(
+  clusters: Clusters,
+  cluster: Cluster,
+  { workload: { resource, name }, namespace, checkReadable }: SourceQuery & { readonly namespace: string },
+): Promise<RunningImages | null | Refusal> {
+  const kinds = await cluster.kinds();
+  if (isRefusal(kinds)) return kinds;
+  for (const wanted of new Set([resource, ...(alike.includes(resource) ? alike : [])])) {
+    const kind = kinds.find((one) => resourceName({ kind: one }) === wanted);
+    if (kind === undefined) continue;
+    const ref = { cluster: cluster.info.name, kind, namespace, name, uid: "" };
+    const live = checkReadable?.(ref) ?? (await readWithRollouts(clusters, ref));
+    if (!isRefusal(live)) return readRunning(clusters, live);
+    if (live.code !== "no-such-target") return live;
+  }
+  return null;
+}
+
+function runsTheSame({ images }: RunningImages, { images: others }: RunningImages): boolean {
+  return images.size === others.size && [...images].every(([name, one]) => isSameImage(one, others.get(name) ?? ""));
+}

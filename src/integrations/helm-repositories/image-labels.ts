@@ -1,0 +1,43 @@
+// Reads the annotations and labels of a container image in an OCI registry. Source: the OCI image specification.
+
+import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { tryJson } from "../../core/json/read-json.ts";
+import type { ImageVersion } from "../../core/ports/chart-repositories.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { JsonApi } from "../https/json.ts";
+import { download } from "./download.ts";
+import { signedIn, small } from "./registry.ts";
+
+const accept = [
+  "application/vnd.oci.image.index.v1+json",
+  "application/vnd.oci.image.manifest.v1+json",
+  "application/vnd.docker.distribution.manifest.list.v2+json",
+  "application/vnd.docker.distribution.manifest.v2+json",
+].join(", ");
+
+/** Empty for an image of another registry, and where it can't be read. */
+export async function imageLabels(
+  api: JsonApi,
+  { repository, version }: ImageVersion,
+): Promise<Record<string, string>> {
+  // Whoever writes a workload chooses both, and they become parts of an address.
+  const [, host, path] = /^([^/]+)((?:\/[a-z0-9][a-z0-9._-]*)+)$/.exec(repository) ?? [];
+  if (host !== api.base.host || path === undefined || !/^\w[\w.:-]*$/.test(version)) return {};
+  const urlOf = (rest: string): URL => new URL(`/v2${path}/${rest}`, api.base);
+  const ask = { ...small, headers: { accept } };
+  const got = await signedIn(api, urlOf(`manifests/${version}`), { ask, scope: `repository:${path.slice(1)}:pull` });
+  if (isRefusal(got) || got.answer.refusal !== null) return {};
+  const follow = async (folder: string, descriptor: Json | undefined): Promise<Json | undefined> => {
+    const digest = textAt(descriptor, "digest");
+    if (!/^sha256:[0-9a-f]{64}$/.test(digest)) return undefined;
+    const answer = await download(api, urlOf(`${folder}/${digest}`), { ...ask, as: got.as });
+    return isRefusal(answer) || answer.refusal !== null ? undefined : tryJson(answer.bytes.toString());
+  };
+  const top = tryJson(got.answer.bytes.toString());
+  // An index also lists attestations, under the platform "unknown".
+  const platform = listAt(top, "manifests").find((one) => textAt(one, "platform", "os") !== "unknown");
+  const manifest = platform === undefined ? top : await follow("manifests", platform);
+  const config = await follow("blobs", mapAt(manifest, "config"));
+  const all = { ...mapAt(config, "config", "Labels"), ...mapAt(manifest, "annotations"), ...mapAt(top, "annotations") };
+  return Object.fromEntries(Object.entries(all).map(([key, value]) => [key, textAt(value)]));
+}
