@@ -19,14 +19,16 @@ export async function baseTest(
   const isNamedBase = (path: string) => baseName.test(dirname(path).slice(folderOf(path)?.replace(/^\.$/, "").length));
   const ours = listed.filter(({ role }) => role === "kustomization").map(({ path }) => path);
   const outside = ours.filter((path) => folderOf(path) === undefined && !isNamedBase(path));
-  const included = outside.length === 0 ? new Set() : await includedByOthers(directory, ours);
+  const isInnerBase = ({ path }: RenderInput) => ours.length > 0 && folderOf(path) !== undefined && isNamedBase(path);
+  const included = outside.length > 0 || listed.some(isInnerBase) ? await includedByOthers(directory, ours) : new Set();
+  const isIncluded = (path: string): boolean => path !== "." && (included.has(path) || isIncluded(dirname(path)));
   const overlays = outside.map(dirname).filter((folder) => !included.has(folder));
   const named = pathsNamedBy(app);
   return ({ path, role }) => {
     if (role === "defaults") return false;
     // A values file that the app does not name is the target of a link.
     if (role === "values") return !named.includes(path) && !JSON.stringify(app.object.spec).includes("ARGOCD_");
-    if (folderOf(path) !== undefined) return ours.length > 0 && isNamedBase(path);
+    if (folderOf(path) !== undefined) return isInnerBase({ path, role }) && isIncluded(path);
     const isInOverlay = overlays.some((folder) => isWithin(path, folder)) && !isNamedBase(path);
     return !isInOverlay || role === "manifest" || included.has(path) || included.has(dirname(path));
   };

@@ -55,7 +55,7 @@ function imageMatch(leaf: Leaf, keys: ImageKeys, goal: Goal): Found | null {
   if (text.endsWith(`=${current}`)) return only(leaf, text.slice(0, -current.length) + wanted, 4);
   const hasName = nameKey(keys, from) !== undefined;
   const isTagKey = /tag$/i.test(keyOf(leaf));
-  const hasOtherName = !hasName && (keys.siblings.get("repository") ?? "") !== "";
+  const hasOtherName = !hasName && !from.name.includes(keys.siblings.get("repository") ?? "");
   const isUnusedTag =
     isTagKey && (text === "" ? !hasOtherName : hasName && from.digest === keys.siblings.get("digest"));
   const isTag = text !== "" && (text === from.tag || text === from.version || `v${text}` === from.tag);

@@ -109,6 +109,19 @@ export const helmRows: readonly Row[] = [
     gives: { [file]: ["-  tag: v1", `+  tag: v2@${digest}`] },
   },
   {
+    name: "the repository is only the beginning of the image",
+    ...prod(
+      "",
+      chart("chart", {
+        values: 'images: {repository: shop, tag: ""}\n',
+        image: '{{ .Values.images.repository }}/web:{{ .Values.images.tag | default "v1" }}',
+        count: "1",
+      }),
+    ),
+    set,
+    gives: { [file]: ["+images:", '+  tag: "1e3"'] },
+  },
+  {
     name: "an anchor for the tag",
     ...prod("version: &version v1\nimage:\n  tag: *version\n"),
     set,

@@ -141,6 +141,23 @@ export const kustomizeRows: readonly Row[] = [
     gives: { "web/web.yaml": ["-          image: shop/web:1.0", "+          image: shop/web:1.10"] },
   },
   {
+    name: "a folder named base that only this app includes",
+    files: {
+      "shop/kustomization.yaml": "resources:\n- base/web.yaml\n",
+      "shop/base/web.yaml": deployment("web", "shop/web:1.0"),
+    },
+    app: argo("shop", "shop"),
+    set: [replicas(3)],
+    gives: { "shop/base/web.yaml": ["-  replicas: 2", "+  replicas: 3"] },
+  },
+  {
+    name: "a base in the app's folder that an overlay includes too",
+    files: { ...bases, "kustomization.yaml": "resources:\n- base\n" },
+    app: argo("shop", "."),
+    set,
+    gives: { "kustomization.yaml": entry },
+  },
+  {
     name: "a rollback of an image and of a variable in a patch",
     ...prod(`${tagged}patches:\n- path: env.yaml\n`, {
       "overlays/prod/env.yaml": patch(
