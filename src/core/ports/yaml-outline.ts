@@ -14,7 +14,7 @@ export interface YamlScalar extends Range {
   readonly value: string | number | boolean | null;
 }
 
-export interface YamlEntry {
+interface YamlEntry {
   readonly key: string;
   readonly keyStart: number;
   readonly value: YamlNode;

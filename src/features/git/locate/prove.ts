@@ -7,7 +7,6 @@ import { type Comparison, compare, isNamed } from "./compare.ts";
 import { type Difference, describe, differencesIn, isInherent, isWanted } from "./consequences.ts";
 import { appInGit, changesOnlySettings, definedBy, definesApp, isPartOf } from "./definitions.ts";
 import { hasValue } from "./goal.ts";
-
 import type { Rendered, Renders } from "./renders.ts";
 import type { Edits } from "./sources.ts";
 import type { AppInCluster, AppRender, WantedField } from "./wanted.ts";
