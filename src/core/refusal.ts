@@ -20,6 +20,8 @@ export interface Refusal {
   readonly isBot?: true;
   /** Choices that would be right, e.g. the targets that match: a surface may show them as a menu. */
   readonly choices?: readonly Choice[];
+  /** Only the commit is refused. The change may still be made in another way. */
+  readonly isOfCommit?: true;
   /** Nothing is wrong: the text was not exact, and `choices` are the commands that it may stand for, if any. */
   readonly isOffer?: true;
   /** Ways to fix the typed command, for code that lacks its text: parameter → new value, or null to leave it out. */

@@ -45,16 +45,44 @@ export async function planTyped(planner: Planner, invoked: Invoked, occasion: Oc
   const { target: meant } = invoked.targets;
   const ref = invoked.action.name === verb && meant?.kind === "object" ? meant.object : null;
   if (ref?.kind.kind === "Rollout") return ofRollout({ planner, invoked, occasion, ref });
+  if (ref !== null) return ofWorkload({ planner, invoked, occasion, ref });
   const plan = await planOf(planner, invoked, occasion);
   if (!isRefusal(plan) && plan.helmUpgrades !== undefined && commitIn(plan.changes) === undefined) {
     const planHelm = (command: string) => planCommand({ planner, invoked, occasion }, command);
     return throughHelm({ invoked, plan }, planHelm, whereOf(planner.deps));
   }
-  if (ref === null) return { invoked, plan };
+  return { invoked, plan };
+}
+
+/** By a commit if there can be one that the policy does not deny. Otherwise as if no repository were configured. */
+async function ofWorkload(rollback: Rollback): Promise<Planned> {
+  const { planner, invoked, occasion } = rollback;
+  const plan = await planOf(planner, invoked, withGit(occasion, "only"));
+  const isCommit = isRefusal(plan) ? plan.isOfCommit === true : commitIn(plan.changes) !== undefined;
+  if (!isCommit) return withoutCommit(rollback, plan);
+  const obstacle = await refusalReason(rollback, { invoked, plan });
+  if (obstacle === null) return { invoked, plan };
+  const direct = withGit(occasion, "never");
+  const other = await withoutCommit({ ...rollback, occasion: direct }, await planOf(planner, invoked, direct));
+  const why = `No commit: ${obstacle}`;
+  return {
+    ...other,
+    plan: isRefusal(other.plan)
+      ? { ...other.plan, message: `${other.plan.message} ${why}` }
+      : { ...other.plan, highlights: [...(other.plan.highlights ?? []), why] },
+  };
+}
+
+const withGit = (occasion: Occasion, git: "only" | "never"): Occasion => ({
+  ...occasion,
+  commandContext: { ...occasion.commandContext, git },
+});
+
+async function withoutCommit(rollback: Rollback, plan: Plan | Refusal): Promise<Planned> {
   const isOwned = isRefusal(plan)
     ? plan.code === "owner-reverts"
     : plan.risks.some(({ kind }) => kind === "gitops-owns" || kind === "helm-owns");
-  return isOwned ? ofOwned({ planner, invoked, occasion, ref }, plan) : { invoked, plan };
+  return isOwned ? ofOwned(rollback, plan) : { invoked: rollback.invoked, plan };
 }
 
 const planOf = ({ deps, portsFor }: Planner, invoked: Invoked, occasion: Occasion) =>

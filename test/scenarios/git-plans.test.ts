@@ -94,11 +94,30 @@ test("plans of commits", async (t) => {
     assert.match(await ask(setImage("banners", "v2")), /Banners is not synced/);
   });
 
+  await t.test("a rollback whose commit is denied takes the direct way, and says why", async () => {
+    testEnv.release("banners", "v2");
+    cluster.objects.put({ ...testEnv.app("banners"), operation: { sync: { revision: head() } } });
+    await testEnv.settled("banners");
+    assert.match(await ask("rollback banners --dry-run"), /Roll back banners.*No commit: .*Banners is not synced/s);
+  });
+
+  await t.test("Guarantee (git): A waiting rollback never turns into a return to the bad release", async () => {
+    testEnv.release("coupons", "v1.8.0");
+    await testEnv.settled();
+    const card = await requestChange(testEnv, ana, "rollback coupons");
+    const fixed = testEnv.release("coupons", "v1.4.0");
+    await testEnv.settled();
+    await approve(testEnv, ben, card);
+    assert.match(await waitForCardText(testEnv, card, /failed|already/), /has changed since the request|already/);
+    assert.equal(head(), fixed.id);
+  });
+
   await t.test("Guarantee (git): Commits that wait for the bot's sync are shown and decided", async () => {
     const files = { "apps/flyers/db.yaml": secret, "apps/flyers/url.yaml": configMap("url", `db://me:${password}@db`) };
     repository.push("main", files, { message: "Add the database" });
     const card = await requestChange(testEnv, ana, setImage("flyers", "v2"));
     const shown = `${messageText(card)} ${await ask(`${setImage("flyers", "v3")} --dry-run`)}`;
+    assert.match(shown, /runs-code/);
     assert.match(shown, /also deploys:.*secret\/db.*Add the database/s);
     const uploads = () => slack.calls().map(({ reply }) => slack.file(String(reply.file_id))?.content.toString());
     const diff = await slack.waitUntil(() => uploads().find((text) => text?.includes("db://me:")), "the diff");

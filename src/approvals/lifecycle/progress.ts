@@ -2,7 +2,14 @@
 
 import { isHuman } from "../../core/person.ts";
 import { formatAgentSuffix } from "../../core/records/agent.ts";
-import { activeVotes, isUnmerged, type Request, type Vote, voidBreakGlassUse } from "../../core/records/request.ts";
+import {
+  activeVotes,
+  awaitsMerge,
+  isUnmerged,
+  type Request,
+  type Vote,
+  voidBreakGlassUse,
+} from "../../core/records/request.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import { meetingEach } from "../policy/strictest.ts";
 import { mayStop } from "../quorum/counting-votes.ts";
@@ -201,7 +208,11 @@ export function cancel(request: Request, { by, reason }: Of<"cancel">, { now }: 
     );
   const details = { reason };
   if (mayHaveChanged(request)) {
-    const next: Request = { ...request, state: "superseded", endedAt: now, says: `watching ended by ${by.name}` };
+    const says =
+      awaitsMerge(request) && request.plan.end !== undefined
+        ? `${by.name} closed the pull request. Fix Git before the suspension ends, or the app undoes the rollback.`
+        : `watching ended by ${by.name}`;
+    const next: Request = { ...request, state: "superseded", endedAt: now, says };
     return {
       request: next,
       effects: [

@@ -8,13 +8,13 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { scope } from "../../core/verbs/params.ts";
 import { appRow, appTitle, isArgo } from "../../kubernetes/gitops/app.ts";
+import { readChildren } from "../../kubernetes/live/child-apps.ts";
 import { listerOf } from "../../kubernetes/live/list.ts";
 import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
-import { readChildren } from "./apps/children.ts";
+import { readWindows } from "../../kubernetes/live/sync-windows.ts";
 import { readDetails } from "./apps/details.ts";
 import { type AppDetails, type AppList, appParts, listMessage } from "./apps/render.ts";
 import { removesAutomated } from "./apps/suspension.ts";
-import { readWindows } from "./apps/windows.ts";
 
 type Facts = AppDetails | { readonly lists: readonly AppList[] };
 

@@ -7,6 +7,7 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { flag, flagOf, onOff, withKeyword } from "../../core/verbs/params.ts";
 import { isArgo } from "../../kubernetes/gitops/app.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
+import { readWindows } from "../../kubernetes/live/sync-windows.ts";
 import { appAccessRules, appParam, readApp, readLength } from "./apps/app-change.ts";
 import { checkSyncedSince, withBadRevision } from "./apps/argo-revisions.ts";
 import { argoDraft } from "./apps/argo-sync.ts";
@@ -14,7 +15,6 @@ import { checkTerminable, terminationDraft } from "./apps/argo-terminate.ts";
 import { sourceAccessRules } from "./apps/flux-fetch.ts";
 import { fluxDraft, readFetch } from "./apps/flux-sync.ts";
 import { readSuspendable } from "./apps/suspension.ts";
-import { readWindows } from "./apps/windows.ts";
 
 export const sync = defineChange({
   name: "sync",

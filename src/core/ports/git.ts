@@ -88,6 +88,8 @@ export interface GitRepository {
   readonly system: string;
   /** The server's address. An approval holds only for this one. */
   readonly identity: string;
+  /** The clusters that deploy from its server. Empty: any may. */
+  readonly clusters: readonly string[];
   readonly settings: RepositorySettings;
   /** Whether an app's `repoURL` means this repository, in any spelling: HTTPS, SSH, `.git`, a configured alias. */
   matches(url: string): boolean;

@@ -49,6 +49,8 @@ export interface CommitChange {
   readonly delivery: Delivery;
   /** The branch's head when the plan was made. It is outside the digest, so unrelated commits void no approval. */
   readonly base: string;
+  /** A digest of the values that the verb asked for. */
+  readonly asked: string;
   readonly files: readonly FileChange[];
   /** The apps whose objects change, in the order in which they must sync: a parent before its child. */
   readonly apps: readonly CommittedApp[];

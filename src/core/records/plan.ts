@@ -84,6 +84,10 @@ export function allObjectChanges(changes: readonly PlannedChange[]): readonly Pr
   });
 }
 
+/** Returns the changes that the bot makes by a call or by a commit. */
+export const ownObjectChanges = (changes: readonly PlannedChange[]): readonly PreviewedChange[] =>
+  changes.flatMap((change) => (change.kind === "commit" ? change.objects : objectChanges([change])));
+
 export const changedObjects = (changes: readonly PlannedChange[]): readonly ObjectRef[] =>
   allObjectChanges(changes).map(({ object }) => object);
 

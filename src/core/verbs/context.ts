@@ -31,6 +31,8 @@ export interface CommandContext {
   readonly approvedLengthMs?: number | undefined;
   /** Why a Flux sync must not fetch its source. */
   readonly withoutFetch?: string;
+  /** For a caller that tries the other ways itself: a commit or its refusal, or no commit at all. */
+  readonly git?: "only" | "never";
   /** The plan only previews a later step, so the current state may not hold by then. */
   readonly isAhead?: true;
   /** The channel's incident, even after it has ended. Absent in a channel that the incident has left. */

@@ -34,7 +34,7 @@ import { buttonRow } from "../../core/messages/notice.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import type { ApprovalStatus } from "../../core/ports/requests.ts";
 import { runbookChangeIn } from "../../core/records/plan.ts";
-import { activeVotes, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
+import { activeVotes, awaitsMerge, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
 import { undoButtons, verdictParts } from "./after-change.ts";
@@ -236,7 +236,8 @@ function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Pa
   if (request.state === "verifying" && request.plan.end?.canary !== undefined)
     return [{ kind: "buttons", buttons: [stopButton(request.id)] }];
   if (request.state === "verifying") {
-    const label = mayStillUndo(request) ? "Stop watching, no undo" : "Stop watching";
+    const watching = mayStillUndo(request) ? "Stop watching, no undo" : "Stop watching";
+    const label = awaitsMerge(request) ? "Close the pull request" : watching;
     const stop: Button = { action: "cancel-request", label: isUnmerged(request) ? "Cancel" : label, value };
     return [
       { kind: "buttons", buttons: [...undoButtons(request, undoCommand), ...deletionButtons(request, progress), stop] },

@@ -103,7 +103,7 @@ export interface SystemDefinition<Port, Settings> {
   /** For an issue tracker, in which follow-ups become tickets. */
   readonly tracker?: (port: Port) => Tracker;
   /** For a Git host: its configured repositories. */
-  readonly repositories?: (port: Port) => readonly Omit<GitRepository, "system" | "identity">[];
+  readonly repositories?: (port: Port) => readonly Omit<GitRepository, "system" | "identity" | "clusters">[];
   /** For a system that grants temporary membership. */
   readonly members?: (port: Port) => AccessTarget;
   /** Loads the system's fake, for the demo and the tests. */
@@ -142,7 +142,7 @@ export interface AnySystem {
   engine?(port: unknown): QueryEngine;
   resources?(port: unknown): Promise<readonly ResourceName[] | Refusal>;
   tracker?(port: unknown): Tracker;
-  repositories?(port: unknown): readonly Omit<GitRepository, "system" | "identity">[];
+  repositories?(port: unknown): readonly Omit<GitRepository, "system" | "identity" | "clusters">[];
   members?(port: unknown): AccessTarget;
   fakeSystem(): Promise<FakeSystem<unknown>>;
 }

@@ -125,7 +125,7 @@ export function openInstance(
     ...(system.engine && { engine: system.engine(port) }),
     ...(system.resources && { resources: async () => (await system.resources?.(port)) ?? [] }),
     tracker: system.tracker?.(port) ?? null,
-    repositories: (system.repositories?.(port) ?? []).map((one) => ({ ...one, system: key, identity: url })),
+    repositories: (system.repositories?.(port) ?? []).map((one) => ({ ...one, system: key, identity: url, clusters })),
   };
 }
 

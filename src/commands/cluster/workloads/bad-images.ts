@@ -4,7 +4,7 @@ import { at } from "../../../core/json/json.ts";
 import { fullName, type KubeObject, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { PastChange } from "../../../core/ports/past-changes.ts";
-import { objectChanges } from "../../../core/records/plan.ts";
+import { ownObjectChanges } from "../../../core/records/plan.ts";
 import { imagesOf } from "../../../kubernetes/history.ts";
 
 const hasImage = (workload: KubeObject | null, image: string): boolean =>
@@ -14,7 +14,7 @@ const hasImage = (workload: KubeObject | null, image: string): boolean =>
 export function badImageRisks(workload: ObjectRef, images: readonly string[], past: readonly PastChange[]): RiskFact[] {
   return [...new Set(images)].flatMap((image): RiskFact[] => {
     const last = past.find(({ plan }) =>
-      objectChanges(plan.changes).some(
+      ownObjectChanges(plan.changes).some(
         ({ object, before, after }) =>
           object.uid === workload.uid && hasImage(after, image) && !hasImage(before, image),
       ),

@@ -5,7 +5,7 @@ import { fullName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import type { PastChange } from "../../../core/ports/past-changes.ts";
-import { objectChanges } from "../../../core/records/plan.ts";
+import { ownObjectChanges } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { knownBadUndo } from "../../../core/verbs/undo-if-worse.ts";
 import { rolloutHash, rolloutRevision, rolloutState } from "../../../kubernetes/argo-rollout.ts";
@@ -28,7 +28,7 @@ export async function listMarkedRevisions(
   const past = found
     .flat()
     .filter(({ plan }) =>
-      objectChanges(plan.changes).some(({ object }) => holders.some(({ ref }) => ref.uid === object.uid)),
+      ownObjectChanges(plan.changes).some(({ object }) => holders.some(({ ref }) => ref.uid === object.uid)),
     );
   const failedAnalyses = isRollout(live.ref) ? await revisionsWithFailedAnalysis(clusters, live) : [];
   return revisions.map((one) => {
@@ -50,7 +50,7 @@ export function checkRevisionNotBad({ ref }: Live, revisions: readonly Revision[
 
 function rolledBackByBot({ revision }: Revision, past: readonly PastChange[]): string | null {
   for (const { invocation, plan, credit } of past) {
-    const [change] = objectChanges(plan.changes);
+    const [change] = ownObjectChanges(plan.changes);
     const ofRollout = textAt(change?.before, "metadata", "annotations", rolloutRevision);
     if (invocation.verb === "abort" && ofRollout === String(revision)) return `was aborted${credit}`;
     if (invocation.verb !== "rollback" && invocation.verb !== "undo") continue;
@@ -65,7 +65,7 @@ function rolledBackByBot({ revision }: Revision, past: readonly PastChange[]): s
 /** The last request that rolled out exactly this template counts. With several goals another one may have failed. */
 function failedByBot({ template }: Revision, past: readonly PastChange[]): string | null {
   const last = past.find(({ plan }) =>
-    objectChanges(plan.changes).some(({ before, after }) => {
+    ownObjectChanges(plan.changes).some(({ before, after }) => {
       const [was, is] = [before, after].map((side) =>
         isSameNormalized(withoutHash(mapAt(side, "spec", "template")), template),
       );

@@ -21,9 +21,9 @@ import {
   formatAppDestination,
   formatChildren,
 } from "../../../kubernetes/gitops/deployed.ts";
+import { readChildren } from "../../../kubernetes/live/child-apps.ts";
 import { clusterOf, type Live, readLive } from "../../../kubernetes/live/live.ts";
 import { readSourceText } from "../../../kubernetes/live/owners.ts";
-import { readChildren } from "./children.ts";
 
 export const appParam = target({
   kinds: appResources,

@@ -19,6 +19,7 @@ import {
 import { deployedBy, formatAppDestination } from "../../../kubernetes/gitops/deployed.ts";
 import { operationOf } from "../../../kubernetes/gitops/sync-operation.ts";
 import { argoSync } from "../../../kubernetes/judges/gitops.ts";
+import { formatWindows, type Windows } from "../../../kubernetes/live/sync-windows.ts";
 import {
   type App,
   appPatch,
@@ -30,7 +31,6 @@ import {
   outOfSyncLines,
 } from "./app-change.ts";
 import { type Suspendable, suspendFor, suspensionLines } from "./suspension.ts";
-import { formatWindows, type Windows } from "./windows.ts";
 
 interface Wanted {
   readonly to: string | undefined;

@@ -26,7 +26,7 @@ import { syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
 import { type Children, formatAppDestination, formatChildren } from "../../../kubernetes/gitops/deployed.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { suspendCommand } from "../../../kubernetes/live/suspension.ts";
-import { formatWindows, type Windows } from "./windows.ts";
+import { formatWindows, type Windows } from "../../../kubernetes/live/sync-windows.ts";
 
 export interface AppList {
   readonly of: Pick<Locator, "cluster" | "kind"> | null;

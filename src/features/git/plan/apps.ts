@@ -11,7 +11,7 @@ import { fluxNameOf, formatFluxName, sourceGroup, sourceOf } from "../../../kube
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { provenOwner, readIfPossible } from "../../../kubernetes/live/owners.ts";
 import type { AppInCluster } from "../locate/wanted.ts";
-import { type Branch, followedBy, isOnBranch } from "./follows.ts";
+import { type Branch, followedBy, isOnBranch, reaches } from "./follows.ts";
 
 export interface App extends AppInCluster {
   readonly ref: ObjectRef;
@@ -71,10 +71,13 @@ async function withConfigMaps(cluster: Cluster, app: JsonObject, sources: readon
 export async function readFollowers(clusters: Clusters, branch: Branch): Promise<readonly App[] | Refusal> {
   const asBot = clusters.as({ kind: "bot" });
   const found = await Promise.all(
-    clusters.all().map(({ name }) => {
-      const [bot, person] = [asBot.get(name), clusters.get(name)];
-      return bot === null || person === null ? [] : followersIn({ bot, person }, branch);
-    }),
+    clusters
+      .all()
+      .filter(({ name }) => reaches(branch.repository, name))
+      .map(({ name }) => {
+        const [bot, person] = [asBot.get(name), clusters.get(name)];
+        return bot === null || person === null ? [] : followersIn({ bot, person }, branch);
+      }),
   );
   const refusal = found.find(isRefusal);
   if (refusal === undefined) return found.flatMap((one) => (isRefusal(one) ? [] : one));

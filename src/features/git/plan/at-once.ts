@@ -10,12 +10,12 @@ import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { formatDuration, hourMs } from "../../../core/time/duration.ts";
 import { appTitle } from "../../../kubernetes/gitops/app.ts";
-import { deployedBy } from "../../../kubernetes/gitops/deployed.ts";
 import { asSuspend, firstToSuspend, suspendCommand, suspensionOf } from "../../../kubernetes/live/suspension.ts";
 import { normalizeObject } from "../../../kubernetes/normalise.ts";
 import type { App } from "./apps.ts";
 import type { PlannedCommit } from "./commit.ts";
 import { commitDraft } from "./draft.ts";
+import { readDeployed } from "./own-sync.ts";
 
 interface Planned extends PlannedCommit {
   readonly cluster: Cluster;
@@ -43,7 +43,7 @@ export async function atOnce(input: RouteInput, planned: Planned): Promise<DryRu
     ...patch,
     call,
     role: roleOf("suspend"),
-    deploys: deployedBy(app.object),
+    deploys: await readDeployed(cluster, app),
     after: after && normalizeObject(after),
   };
   const afterMs = hourMs + (commit.delivery === "commit" ? 0 : mergeWithinMs);

@@ -1,29 +1,35 @@
 // Plans one commit: finds the place, and works out what changes in which cluster once the apps have synced it.
 
+import { riskFactsOf } from "../../../approvals/risks/risks.ts";
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
+import { digestOf } from "../../../core/json/digest.ts";
 import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
+import type { RiskFact } from "../../../core/policy/risk.ts";
 import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
 import type { RouteInput } from "../../../core/ports/plan-route.ts";
 import type { RenderJob } from "../../../core/ports/rendering.ts";
-import type { CommitChange } from "../../../core/records/git.ts";
+import { type CommitChange, commitIn } from "../../../core/records/git.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
+import { clustersAs } from "../../../dispatch/execute/context.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
 import { isArgo, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { isRemote } from "../../../kubernetes/gitops/deployed.ts";
+import { clusterOf } from "../../../kubernetes/live/live.ts";
 import { locate } from "../locate/locate.ts";
 import type { AppRender, Located } from "../locate/wanted.ts";
 import { type App, readFollowers } from "./apps.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import { type Branch, branchOf, type Followed, followedBy, isOnBranch } from "./follows.ts";
 import { isSecret, liveChange, type RenderedChange } from "./objects.ts";
+import { ownSync } from "./own-sync.ts";
 import { sameAsOf } from "./same-as.ts";
 import { withTrees } from "./trees.ts";
 import { waitingFor } from "./waiting.ts";
 import { wantedFields } from "./wanted-fields.ts";
 
-interface Wanted extends Pick<RouteInput, "clusters" | "digestKey"> {
+interface Wanted extends Pick<RouteInput, "clusters" | "commandContext" | "digestKey"> {
   readonly cluster: Cluster;
   /** What the verb would send. */
   readonly direct: PreviewedChange;
@@ -36,6 +42,8 @@ interface Wanted extends Pick<RouteInput, "clusters" | "digestKey"> {
 export interface PlannedCommit {
   readonly change: CommitChange;
   readonly mergeWithinMs: number;
+  /** Of the bot's own syncs. */
+  readonly risks: readonly RiskFact[];
 }
 
 /** More than people read before they approve. */
@@ -45,6 +53,10 @@ export async function planCommit(deps: Deps, wanted: Wanted): Promise<PlannedCom
   const { app, direct, source } = wanted;
   const fields = wantedFields(direct);
   if (isRefusal(fields)) return fields;
+  const asked = digestOf(fields.map(({ path, value }) => [path, value]));
+  // By now "the previous revision" may be the one that was to be left.
+  if (asked !== (commitIn(wanted.commandContext.approved ?? [])?.asked ?? asked))
+    return refuse("plan-drifted", `${fullName(direct.object)} has changed since the request.`, "Request it again.");
   const branch = await branchOf(source, source.app.object);
   if (isRefusal(branch)) return branch;
   const followers = await readFollowers(wanted.clusters, branch);
@@ -71,32 +83,34 @@ export async function planCommit(deps: Deps, wanted: Wanted): Promise<PlannedCom
       places,
     });
     if (isRefusal(located)) return located;
-    const change = await changeOf(
-      deps,
-      { ...wanted, parent },
-      { located, branch, trees, others, isAtPlace: places.length > 0 },
+    const known = [app, ...(parent === null ? [] : [parent]), ...others];
+    const renders = located.renders.flatMap((one) =>
+      known.filter((it) => it === one.app).map((it) => ({ ...one, app: it })),
     );
-    return isRefusal(change) ? change : { change, mergeWithinMs: settings.mergeWithinMs };
+    const change = await changeOf(deps, { ...wanted, parent }, { files: located.files, renders, branch, trees });
+    if (isRefusal(change)) return change;
+    const syncs = await ownSyncs(deps, wanted, renders);
+    if (isRefusal(syncs)) return syncs;
+    const sameAs = sameAsOf(change, { syncs, isAtPlace: places.length > 0 }, wanted.clusters);
+    return { change: { ...change, asked, sameAs }, mergeWithinMs: settings.mergeWithinMs, risks: riskFactsOf(syncs) };
   });
 }
 
-interface Found {
-  readonly located: Located;
+interface Found extends Pick<Located, "files"> {
+  readonly renders: readonly (AppRender & { readonly app: App })[];
   readonly branch: Branch;
   readonly trees: RenderJob["trees"];
-  readonly others: readonly App[];
-  readonly isAtPlace: boolean;
 }
 
 const isSyncedByBot = ({ object }: App): boolean => isArgo(object) && !syncsByItself(object);
 
-async function changeOf(deps: Deps, wanted: Wanted, found: Found): Promise<CommitChange | Refusal> {
+async function changeOf(
+  deps: Deps,
+  wanted: Wanted,
+  found: Found,
+): Promise<Omit<CommitChange, "asked" | "sameAs"> | Refusal> {
   const { clusters, direct, parent, digestKey } = wanted;
-  const { located, branch, trees } = found;
-  const known = [wanted.app, ...(parent === null ? [] : [parent]), ...found.others];
-  const renders = located.renders.flatMap((one) =>
-    known.filter((app) => app === one.app).map((app) => ({ ...one, app })),
-  );
+  const { files, renders, branch, trees } = found;
   const [objects, waiting, commits]: [PreviewedChange[], PreviewedChange[], CommitChange["waiting"]["commits"][]] = [
     [],
     [],
@@ -123,7 +137,7 @@ async function changeOf(deps: Deps, wanted: Wanted, found: Found): Promise<Commi
   const typed = objects.find(isTyped);
   if (typed === undefined) return refuse("already-so", `The commit would not change ${fullName(direct.object)}.`, "");
   const { repository } = branch;
-  const change = {
+  return {
     kind: "commit",
     system: repository.system,
     identity: repository.identity,
@@ -131,7 +145,7 @@ async function changeOf(deps: Deps, wanted: Wanted, found: Found): Promise<Commi
     branch: branch.branch,
     delivery: repository.settings.delivery,
     base: branch.commit,
-    files: located.files,
+    files,
     apps: renders.map(({ app, all }) => ({
       app: app.ref,
       isSyncedByBot: isSyncedByBot(app),
@@ -140,9 +154,23 @@ async function changeOf(deps: Deps, wanted: Wanted, found: Found): Promise<Commi
     // The verb's call says which right the same change takes in the cluster.
     objects: [{ ...typed, call: { ...direct.call, body: null } }, ...objects.filter((one) => one !== typed)],
     waiting: { commits: [...new Map(commits.flat().map((one) => [one.id, one])).values()], objects: waiting },
-  } as const;
-  const synced = renders.map(({ app }) => app).filter(isSyncedByBot);
-  return { ...change, sameAs: sameAsOf(change, { synced, isAtPlace: found.isAtPlace }, clusters) };
+  };
+}
+
+async function ownSyncs(
+  deps: Deps,
+  { commandContext }: Wanted,
+  renders: Found["renders"],
+): Promise<readonly PreviewedChange[] | Refusal> {
+  const clusters = clustersAs(deps.clusters, commandContext.person, "sync");
+  const syncs: PreviewedChange[] = [];
+  for (const { app } of renders.filter((one) => isSyncedByBot(one.app))) {
+    const cluster = clusterOf(clusters, app.ref.cluster);
+    const sync = isRefusal(cluster) ? cluster : await ownSync(cluster, app, deps.clock.now());
+    if (isRefusal(sync)) return sync;
+    syncs.push(sync);
+  }
+  return syncs;
 }
 
 const isObjectOf = ({ ref }: App, { kind, metadata }: KubeObject): boolean =>

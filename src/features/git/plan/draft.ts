@@ -15,7 +15,7 @@ const syncWithinMs = 15 * minuteMs;
 /** They warn that an owner undoes the change. */
 const ownerRisks: readonly string[] = ["gitops-owns", "helm-owns", "kubectl-owns"];
 
-export function commitDraft({ draft }: DryRunDraft, { change, mergeWithinMs }: PlannedCommit): DryRunDraft {
+export function commitDraft({ draft }: DryRunDraft, { change, mergeWithinMs, risks }: PlannedCommit): DryRunDraft {
   const [typed, ...others] = change.objects;
   const isOfTyped = (name: string | undefined) => typed !== undefined && name === fullName(typed.object);
   const synced = change.apps.filter(({ isSyncedByBot }) => isSyncedByBot).map(({ app }) => app.name);
@@ -29,7 +29,7 @@ export function commitDraft({ draft }: DryRunDraft, { change, mergeWithinMs }: P
       title: `${draft.title}, by ${change.delivery === "commit" ? "commit" : "pull request"}`,
       changes: [change],
       goals: [{ kind: "commit", afterwards: [...draft.goals, ...others.flatMap(goalsOf)] }],
-      risks: draft.risks.filter(({ kind, object }) => !ownerRisks.includes(kind) || !isOfTyped(object)),
+      risks: [...draft.risks.filter(({ kind, object }) => !ownerRisks.includes(kind) || !isOfTyped(object)), ...risks],
       highlights: [...(draft.highlights ?? []), ...lines, ...waitingLine(change)],
       verifyWithinMs: draft.verifyWithinMs + syncWithinMs + (change.delivery === "commit" ? 0 : mergeWithinMs),
     },

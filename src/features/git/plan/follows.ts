@@ -45,6 +45,9 @@ function fluxRevision(source: JsonObject): string {
   return key === "semver" || key === "tag" ? `refs/tags/${textAt(ref, key)}` : textAt(ref, key);
 }
 
+export const reaches = ({ clusters }: GitRepository, cluster: string): boolean =>
+  clusters.length === 0 || clusters.includes(cluster);
+
 export const branchNamed = (revision: string): string =>
   revision === "HEAD" ? "" : revision.replace(/^refs\/heads\//, "");
 

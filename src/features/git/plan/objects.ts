@@ -19,7 +19,7 @@ export interface RenderedChange {
 
 export const isSecret = ({ apiVersion, kind }: KubeObject): boolean => apiVersion === "v1" && kind === "Secret";
 
-export async function refOf(cluster: Cluster, object: KubeObject): Promise<ObjectRef | Refusal> {
+async function refOf(cluster: Cluster, object: KubeObject): Promise<ObjectRef | Refusal> {
   const kind = await cluster.kindOfManifest(textAt(object, "apiVersion"), textAt(object, "kind"));
   if (isRefusal(kind)) return kind;
   const namespace = kind.namespaced ? textAt(object, "metadata", "namespace") || "default" : null;

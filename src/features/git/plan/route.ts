@@ -9,6 +9,7 @@ import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
+import { pastChangesPort } from "../../../dispatch/request/past-changes.ts";
 import { isSuspended, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { readLive } from "../../../kubernetes/live/live.ts";
 import { suspendCommand } from "../../../kubernetes/live/suspension.ts";
@@ -16,14 +17,16 @@ import { type App, readOwner } from "./apps.ts";
 import { atOnce } from "./at-once.ts";
 import { planCommit } from "./commit.ts";
 import { commitDraft } from "./draft.ts";
-import { followedBy } from "./follows.ts";
+import { followedBy, reaches } from "./follows.ts";
 
 export async function routeViaGit(deps: Deps, input: RouteInput): Promise<DryRunDraft | Refusal> {
   const { draft, changes, intent, clusters, commandContext } = input;
-  const repositories = deps.systems.repositories();
   const direct = directChange(input);
+  const repositories = deps.systems
+    .repositories()
+    .filter((one) => direct !== null && reaches(one, direct.object.cluster));
   const cluster = direct && clusters.get(direct.object.cluster);
-  if (direct === null || cluster === null) return input;
+  if (direct === null || cluster === null || repositories.length === 0) return input;
   const owners = await readOwners(input, cluster, direct);
   if (isRefusal(owners)) return owners;
   if (owners === null || !isFromGit(owners.app, direct)) return input;
@@ -34,6 +37,9 @@ export async function routeViaGit(deps: Deps, input: RouteInput): Promise<DryRun
     one ? followedBy(one, repositories).map((of) => ({ ...of, app: one })) : [],
   );
   if (source === undefined) return input;
+  // Before Argo CD 3.1, a suspended app looks like one without automatic sync.
+  const held = await pastChangesPort(deps).held();
+  if (held.some(({ object }) => object.uid === app.ref.uid && fullName(object) === fullName(app.ref))) return input;
   const commit = await planCommit(deps, { ...input, cluster, direct, app, parent, source });
   const routed = isRefusal(commit)
     ? commit
@@ -41,17 +47,21 @@ export async function routeViaGit(deps: Deps, input: RouteInput): Promise<DryRun
       ? await atOnce(input, { ...commit, cluster, app })
       : commitDraft(input, commit);
   if (!isRefusal(routed)) return routed;
-  if (intent !== "rollback" || commandContext.approved !== undefined) return withWayOut(routed, app);
-  // The other ways of a rollback stay open, also while the Git host is down.
+  if (commandContext.git === "only") return { ...routed, isOfCommit: true };
+  // A rollback stays possible while the Git host is down. So does a change that no app undoes by itself.
+  const mayBeDirect = intent === "rollback" || !syncsByItself(app.object);
+  if (!mayBeDirect || commandContext.approved !== undefined) return withWayOut(routed, app);
   return { changes, draft: { ...draft, highlights: [...(draft.highlights ?? []), `No commit: ${routed.message}`] } };
 }
 
 /** null: the plan is not one that a commit can replace. */
 function directChange({ draft, changes, intent, commandContext }: RouteInput): PreviewedChange | null {
-  const { approved, isAhead } = commandContext;
+  const { approved, isAhead, git } = commandContext;
   const [change, more] = changes;
   if (change?.kind !== "object" || change.operation !== "update" || more !== undefined) return null;
   if (!["set image", "scale", "rollback"].includes(intent ?? "") || draft.end !== undefined) return null;
+  // The abort of a Rollout is a rollback too, but changes only its status.
+  if (git === "never" || change.call.path.endsWith("/status")) return null;
   // A request keeps the way that was approved. Ahead of a run, an earlier step may suspend the app.
   if (isAhead === true || (approved !== undefined && commitIn(approved) === undefined)) return null;
   if (intent === "scale" && draft.risks.some(({ kind }) => kind === "autoscaler-owns")) return null;

@@ -7,36 +7,30 @@ import type { CommitChange } from "../../../core/records/git.ts";
 import type { SameAs } from "../../../core/records/helm.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
-import { deployedBy } from "../../../kubernetes/gitops/deployed.ts";
-import type { App } from "./apps.ts";
 
 interface Reach {
-  /** The apps that the bot syncs. A sync runs hooks, and undoes manual changes in all of an app's objects. */
-  readonly synced: readonly App[];
+  /** The bot's own syncs. A sync runs hooks, and undoes manual changes in all of an app's objects. */
+  readonly syncs: readonly PreviewedChange[];
   /** The configuration names the place. Only then can the commit change more than follows from the typed command. */
   readonly isAtPlace: boolean;
 }
 
 export function sameAsOf(
   { objects, waiting }: Pick<CommitChange, "objects" | "waiting">,
-  { synced, isAtPlace }: Reach,
+  { syncs, isAtPlace }: Reach,
   clusters: Clusters,
 ): readonly SameAs[] {
-  const placesOf = (change: Parameters<typeof placesOfChange>[0]) =>
+  const placesOf = (change: PreviewedChange) =>
     placesOfChange(change, clusters.get(change.object.cluster)?.info.environment ?? "");
   const applied = [...objects.filter((one) => isAtPlace && !isOnlyRelease(one)), ...waiting.objects].map((one) => {
     const { cluster, namespace } = one.object;
     return { verb: "apply", args: { cluster, ...(namespace !== null && { namespace }) }, places: placesOf(one) };
   });
-  const syncs = synced.flatMap(({ ref, object }) => {
-    const deploys = deployedBy(object);
-    const places = placesOf({ object: ref, operation: "update", before: object, after: object, deploys });
-    return [
-      { verb: "sync", args: { target: exactName(ref) }, places },
-      { verb: "apply", args: { cluster: ref.cluster }, places },
-    ];
-  });
-  return [...applied, ...syncs];
+  const synced = syncs.flatMap((one) => [
+    { verb: "sync", args: { target: exactName(one.object) }, places: placesOf(one) },
+    { verb: "apply", args: { cluster: one.object.cluster }, places: placesOf(one) },
+  ]);
+  return [...applied, ...synced];
 }
 
 /** Images and replicas are decided as `set image` and `scale` anyway. A version label or a checksum follows from them. */

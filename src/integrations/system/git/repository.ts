@@ -14,7 +14,7 @@ import { treeCache } from "./tree-cache.ts";
 import { writeTree } from "./write-tree.ts";
 import { answered, closePullRequest, commit, deleteBranch, merge, openPullRequest, withBlock } from "./writes.ts";
 
-type Repository = Omit<GitRepository, "system" | "identity">;
+type Repository = Omit<GitRepository, "system" | "identity" | "clusters">;
 
 export interface GitServer {
   readonly repositories: readonly Repository[];

@@ -1,11 +1,11 @@
 // Reads the child apps that a GitOps app deploys, to any depth, with the person's own rights.
 
-import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
-import type { JsonObject } from "../../../core/json/json.ts";
-import type { Cluster } from "../../../core/ports/clusters.ts";
-import { type ChildName, type Children, childrenOf, isRemote } from "../../../kubernetes/gitops/deployed.ts";
-import type { Live } from "../../../kubernetes/live/live.ts";
-import { readIfPossible } from "../../../kubernetes/live/owners.ts";
+import { mapConcurrently } from "../../core/async/map-concurrently.ts";
+import type { JsonObject } from "../../core/json/json.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
+import { type ChildName, type Children, childrenOf, isRemote } from "../gitops/deployed.ts";
+import type { Live } from "./live.ts";
+import { readIfPossible } from "./owners.ts";
 
 /** Further ones count as unread. */
 const maxChildren = 1_000;

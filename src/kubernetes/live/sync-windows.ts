@@ -1,9 +1,9 @@
 // Reads the sync windows that apply to an Argo CD application.
-import { textAt } from "../../../core/json/json.ts";
-import type { Cluster } from "../../../core/ports/clusters.ts";
-import { isRefusal } from "../../../core/refusal.ts";
-import { checkSyncWindows, type WindowVerdict } from "../../../kubernetes/gitops/sync-windows.ts";
-import type { Live } from "../../../kubernetes/live/live.ts";
+import { textAt } from "../../core/json/json.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { checkSyncWindows, type WindowVerdict } from "../gitops/sync-windows.ts";
+import type { Live } from "./live.ts";
 
 export type Windows = { readonly project: string } & (
   | WindowVerdict
