@@ -111,7 +111,12 @@ async function syncOnce(world: World, app: JsonObject): Promise<JsonObject | nul
   };
   // A self-heal syncs single resources, which leaves no history.
   const isPartial = only.length > 0;
-  const syncResult = { ...synced, resources: (chosen ?? []).map((one) => ({ ...resourceOf(one), status: "Synced" })) };
+  const resources = (chosen ?? []).map((one) => ({
+    ...resourceOf(one),
+    version: textAt(one, "apiVersion").replace(/^.*\//, ""),
+    status: "Synced",
+  }));
+  const syncResult = { revision: "", ...synced, resources };
   if (at(operation, "initiatedBy", "automated") !== true) hostedOf(world.argo, app)?.refresh?.();
   return {
     operation: null,
