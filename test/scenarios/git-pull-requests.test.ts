@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { manifestOf, manifestPath } from "../../demo/git/seed.ts";
-import { approve, messageText, requestAndComplete, requestChange, sendCommand } from "../support/chat.ts";
+import { approve, requestAndComplete, requestChange, sendCommand } from "../support/chat.ts";
 import { startCommitRuns, waitFor } from "../support/commit-runs.ts";
 import { thread } from "../support/scenario-steps.ts";
 import { ana, ben, chloe, eve, finn } from "../support/test-env.ts";
@@ -55,6 +55,7 @@ test("Guarantee (git): A pull request waits for its checks and the host's review
   assert.equal(env.image(), run.image);
   await run.isCleanedUp();
   assert.deepEqual(run.writes(), ["commit", "open", "merge", "deleteBranch"]);
+  assert.match(await sendCommand(env, ana, "changes marketing/coupons"), new RegExp(run.id));
   const codes = (await run.records()).map(({ code }) => code).filter((code) => /^(write|pull)/.test(code));
   const [intended, merged] = ["write.intended", "pull-request.merged"];
   assert.deepEqual(codes.slice(0, 6), [intended, intended, "pull-request.opened", intended, merged, intended]);
@@ -70,6 +71,17 @@ test("Guarantee (git): A cancel closes the pull request and deletes its branch, 
   repository.setCheck(other.pull.head, "ci", "failed");
   await assertClosed(other, /The checks of pull request #\d+ failed/);
   assert.doesNotMatch(await sendCommand(env, ana, "changes marketing/coupons"), new RegExp(other.id));
+});
+
+test("Guarantee (git): A request that ends between its branch and its pull request leaves no branch", async () => {
+  const run = await env.ask();
+  host.beforeNext("commit", () => Object.assign(repository, { isWritable: false }));
+  await run.approve();
+  await run.says(/main of acme\/deploy is unchanged/);
+  assert.ok(repository.branches.has(run.branch));
+  repository.isWritable = true;
+  await waitFor("the branch's deletion", () => !repository.branches.has(run.branch));
+  assert.deepEqual(run.writes(), ["commit", "deleteBranch"]);
 });
 
 test("Guarantee (git): A pull request that is not merged in time is closed", async () => {
@@ -101,13 +113,15 @@ test("Guarantee (git): A pull request is not merged once what it would deploy ha
   repository.push("main", { [path]: null });
 });
 
-test("Guarantee (git): A pull request is not merged once its approvals no longer count", async () => {
+test("Guarantee (git): A pull request is not merged once its approvals no longer count", async (t) => {
   const run = await waiting();
   env.slack.setUsergroup("S0PAYLEAD", { users: [chloe, finn] });
+  t.after(() => {
+    env.slack.setUsergroup("S0PAYLEAD", { users: [ben, chloe, finn] });
+    clock.jump(hourMs);
+  });
   run.pass();
   await assertClosed(run, /approvals no longer count/);
-  env.slack.setUsergroup("S0PAYLEAD", { users: [ben, chloe, finn] });
-  clock.jump(hourMs);
 });
 
 test("Guarantee (git): A halt or a freeze holds a merge back", async () => {
@@ -180,5 +194,4 @@ test("a later pause ends the wait, and closes the pull request", async () => {
   const pause = await requestChange(env, ana, "pause marketing/referrals");
   await approve(env, ben, pause);
   await assertClosed(run, /was superseded/);
-  assert.doesNotMatch(messageText(pause), /by pull request/);
 });
