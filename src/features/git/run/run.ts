@@ -61,4 +61,5 @@ export const shortId = (commit: string): string => commit.slice(0, 7);
 
 /** Whether it is worth waiting for the refusal to end. */
 export const mayPass = (refusal: Refusal): boolean =>
-  isTransient(refusal) || ["target-unreachable", "starting-anew", "audit-unavailable"].includes(refusal.code);
+  isTransient(refusal) ||
+  ["target-unreachable", "slow-manifest", "starting-anew", "audit-unavailable"].includes(refusal.code);
