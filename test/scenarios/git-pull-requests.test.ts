@@ -120,6 +120,8 @@ test("Guarantee (git): A pull request is not merged once its approvals no longer
     env.slack.setUsergroup("S0PAYLEAD", { users: [ben, chloe, finn] });
     clock.jump(hourMs);
   });
+  // The bot takes an answer of Slack's from the last few seconds as current.
+  clock.jump(30_000);
   run.pass();
   await assertClosed(run, /approvals no longer count/);
 });
