@@ -16,6 +16,7 @@ const topics: Readonly<Record<string, string>> = {
   incidents: "Incidents",
   diagnosis: "Diagnosis",
   delivery: "Delivery",
+  git: "Changes through Git",
   statements: "Approval service",
   agents: "Agents (MCP)",
   watches: "Watches",
