@@ -5,6 +5,7 @@ import { asShown } from "../../changes/release.ts";
 import { isJsonObject, type Json } from "../../core/json/json.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
+import { commitIn } from "../../core/records/git.ts";
 import { releaseIn } from "../../core/records/helm.ts";
 import { objectChanges, type Plan, withObjects } from "../../core/records/plan.ts";
 import { secretValuesIn } from "../../kubernetes/redact-values.ts";
@@ -17,6 +18,7 @@ export function withoutSecrets(plan: Plan, clusters: Clusters): Plan {
   // A release is the only change of its plan.
   const release = releaseIn(plan.changes);
   if (release !== undefined) return { ...plan, changes: [asShown(release)] };
+  if (commitIn(plan.changes) === undefined) return withObjectsShown(plan, clusters);
   const changes = plan.changes.map((change) => (change.kind === "commit" ? commitAsShown(change) : change));
   return withObjectsShown({ ...plan, changes }, clusters);
 }
