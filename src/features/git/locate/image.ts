@@ -1,4 +1,5 @@
 // Splits an image into the parts that charts and kustomizations set, and finds the assignments that give another image.
+import { parseImage as parseName } from "../../../kubernetes/images.ts";
 import type { Assignment } from "./edit.ts";
 import type { Path } from "./leaves.ts";
 
@@ -12,9 +13,7 @@ export interface Image {
 }
 
 export function parseImage(image: string): Image {
-  const [named = "", digest = ""] = image.split("@");
-  const colon = named.lastIndexOf(":");
-  const [name, tag] = colon > named.lastIndexOf("/") ? [named.slice(0, colon), named.slice(colon + 1)] : [named, ""];
+  const { repository: name, tag, digest } = parseName(image);
   return { name, tag, digest, version: digest === "" ? tag : `${tag}@${digest}` };
 }
 

@@ -25,8 +25,9 @@ export async function readInputs(
 ): Promise<readonly Input[] | Refusal> {
   const { search } = renders;
   const listed = await renders.inputs(app);
-  if (isRefusal(listed)) return [];
   const isParents = app === search.parent;
+  // A parent that the bot can't render need not hold the value.
+  if (isRefusal(listed)) return isParents && listed.code === "cannot-render" ? [] : listed;
   const subcharts = isParents ? [] : await subchartDefaults(search, listed);
   if (isRefusal(subcharts)) return subcharts;
   const known = listed.filter(({ path, role }) => role !== "folder" && !subcharts.some((one) => one.path === path));
