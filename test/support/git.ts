@@ -21,6 +21,7 @@ import { startRounds } from "../../demo/gitops/start.ts";
 import { at, listAt, textAt } from "../../src/core/json/json.ts";
 import type { Delivery } from "../../src/core/records/git.ts";
 import { fakeGitea } from "../../src/integrations/gitea/fake.ts";
+import type { FakeSystemAnswer } from "../../src/integrations/system/fake.ts";
 import type { FakeGitHost } from "../../src/integrations/system/git/fake-host.ts";
 import {
   type FakeChanges,
@@ -43,6 +44,8 @@ export interface GitTestEnvOptions extends TestEnvOptions {
   readonly files?: FakeChanges;
   /** Further applications, or others in place of the two: see `applicationOf`. Each starts synced and healthy. */
   readonly apps?: readonly JsonObject[];
+  /** Called when the host has handled a call, before its answer is sent. */
+  readonly onAnswer?: (answer: FakeSystemAnswer) => void;
   /** Further keys of the repository in the configuration. */
   readonly settings?: JsonObject;
 }
@@ -69,7 +72,11 @@ export async function startGitTestEnv(t: Teardown, options: GitTestEnvOptions = 
   const { delivery = "pullRequest", sync = "automated", hasWebhook = true } = options;
   const repository = new FakeRepository(repositoryName, { ...firstFiles, ...options.files });
   const host = fakeGitea(repository);
-  const api = await startTlsApi((call) => host.answer(call));
+  const api = await startTlsApi((call) => {
+    const answer = host.answer(call);
+    options.onAnswer?.(answer);
+    return answer;
+  });
   const server = {
     url: api.url,
     caFile: writeTemporaryFile(t, "ca.pem", api.ca),
