@@ -15,7 +15,7 @@ const syncWithinMs = 15 * minuteMs;
 /** They warn that an owner undoes the change. */
 const ownerRisks: readonly string[] = ["gitops-owns", "helm-owns", "kubectl-owns"];
 
-export function commitDraft({ draft }: DryRunDraft, { change, mergeWithinMs, risks }: PlannedCommit): DryRunDraft {
+export function commitDraft({ draft }: DryRunDraft, { change, risks }: PlannedCommit): DryRunDraft {
   const [typed, ...others] = change.objects;
   const isOfTyped = (name: string | undefined) => typed !== undefined && name === fullName(typed.object);
   const synced = change.apps.filter(({ isSyncedByBot }) => isSyncedByBot).map(({ app }) => app.name);
@@ -31,7 +31,7 @@ export function commitDraft({ draft }: DryRunDraft, { change, mergeWithinMs, ris
       goals: [{ kind: "commit", afterwards: [...draft.goals, ...others.flatMap(goalsOf)] }],
       risks: [...draft.risks.filter(({ kind, object }) => !ownerRisks.includes(kind) || !isOfTyped(object)), ...risks],
       highlights: [...(draft.highlights ?? []), ...lines, ...waitingLine(change)],
-      verifyWithinMs: draft.verifyWithinMs + syncWithinMs + (change.delivery === "commit" ? 0 : mergeWithinMs),
+      verifyWithinMs: draft.verifyWithinMs + syncWithinMs,
     },
   };
 }
