@@ -67,6 +67,8 @@ test("Guarantee (git): A cancel closes the pull request and deletes its branch, 
   assert.match(await sendCommand(env, ana, `cancel ${run.id}`), /is cancelled/);
   await assertClosed(run, /was cancelled/);
   const other = await waiting();
+  const results = env.slack.messages("#general").filter(({ text }) => text.includes(run.id));
+  assert.ok(results.length <= 1, "the clean-up posts the result again");
   assert.doesNotMatch(await sendCommand(env, ana, "changes marketing/coupons"), new RegExp(other.id));
   repository.setCheck(other.pull.head, "ci", "failed");
   await assertClosed(other, /The checks of pull request #\d+ failed/);

@@ -76,7 +76,9 @@ function notOfKind(wanted: TargetQuery, object: ObjectRef): Refusal {
   return refuse(
     "wrong-kind",
     `${wanted.verb} does not support ${object.kind.kind} objects such as ${fullName(object)}.`,
-    `It supports ${kindsOf(wanted)}.`,
+    wanted.verb === "promote"
+      ? `For the images of the environment before, type \`/ops promote ${fullName(object)} to ENVIRONMENT\``
+      : `It supports ${kindsOf(wanted)}.`,
   );
 }
 

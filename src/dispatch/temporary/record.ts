@@ -66,7 +66,8 @@ export async function storeTemporaryChange(
   await tx.temporaryChanges.put({
     ...end,
     id,
-    title,
+    // People must not read that the rest of the plan was undone.
+    title: commitIn(plan.changes) === undefined ? title : `Suspend ${object.name} until Git has the change`,
     object,
     call,
     channelId: askedIn.channelId,

@@ -6,10 +6,17 @@ import type { Person } from "../../../core/person.ts";
 import type { AfterChange } from "../../../core/records/after-change.ts";
 import type { AuditCode } from "../../../core/records/audit.ts";
 import type { CommitProgress } from "../../../core/records/commit-progress.ts";
-import { type Execution, isOver, type Request, type StepRecord } from "../../../core/records/request.ts";
+import {
+  type Execution,
+  isApprovedWithRun,
+  isOver,
+  type Request,
+  type StepRecord,
+} from "../../../core/records/request.ts";
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { requestEvent } from "../../../dispatch/audit-events.ts";
 import type { InTransition } from "../../../dispatch/feature.ts";
+import { cardOf } from "../../../dispatch/request/messages.ts";
 import { haltFor, haltKindOf } from "../../../dispatch/request/on-hold.ts";
 import { writeEffects } from "../../../dispatch/request/transition.ts";
 import type { Subject } from "./run.ts";
@@ -54,7 +61,9 @@ export async function record(subject: Subject, entry: Entry): Promise<Request | 
     if (!(await tx.requests.replace(next, request.revision)))
       throw new Error(`request ${id} changed within its own transaction`);
     const audited = entry.event ? [{ kind: "audit", event: eventOf(subject, next, entry.event) } as const] : [];
-    await writeEffects(deps, tx, next, [...audited, { kind: "card" }]);
+    await writeEffects(deps, tx, next, isOver(next) ? audited : [...audited, { kind: "card" }]);
+    // The effect would post the result of an ended request again.
+    if (isOver(next) && !isApprovedWithRun(next)) await tx.outbox.put(cardOf(deps, next, { halted: null }));
     return next;
   });
   deps.nudge();
