@@ -58,9 +58,10 @@ const more: readonly (readonly [string, string?])[] = [
   ["delete configmap/checkout-settings -n shop"],
 ];
 
-/** What grants access has scenarios of its own, and so has Helm, which makes its calls itself. */
+/** What grants access has scenarios of its own, and so has Helm, which makes its calls itself. A promotion is a `set image`. */
 const writing = [...verbs.values()].filter(
-  ({ access = [], group }) => group !== "Helm" && access.length > 0 && !access.some((rule) => "granted" in rule),
+  ({ access = [], group }) =>
+    !["Helm", "Promotion"].includes(group ?? "") && access.length > 0 && !access.some((rule) => "granted" in rule),
 );
 
 function declared(verb: string, { group, resource, subresource, verb: wanted }: Access): boolean {
@@ -103,6 +104,10 @@ test("no verb's plan takes a right that the verb does not declare, and each is t
     [],
     "none of its examples can be planned on the sample cluster",
   );
+});
+
+test("a promotion declares the rights of the `set image` that it plans", () => {
+  assert.deepEqual(verbs.get("promotion")?.access, verbs.get("set image")?.access);
 });
 
 test("every verb that may change a cluster declares what it takes, and no other verb takes rights", () => {

@@ -144,7 +144,8 @@ test("the table has every verb that takes a Deployment", () => {
       ({ target }) => target !== undefined && target.scope !== "place" && takesRollouts(target),
     ),
   );
-  assert.deepEqual(taking.map(({ name }) => name).toSorted(), Object.keys(table).toSorted());
+  // A promotion needs a second environment, and plans its change as `set image` does.
+  assert.deepEqual(taking.map(({ name }) => name).toSorted(), [...Object.keys(table), "promotion"].toSorted());
 });
 
 test("Guarantee (delivery): Every verb that works on a Deployment works on a Rollout, by its name alone", async () => {

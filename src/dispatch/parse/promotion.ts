@@ -2,6 +2,7 @@
 
 import type { Clusters } from "../../core/ports/clusters.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
+import { nearest } from "../../core/text/nearest.ts";
 import type { Parsed } from "./parsed.ts";
 import type { DefaultScope } from "./target-query.ts";
 
@@ -23,12 +24,16 @@ interface Search {
 /** The workload has the same name in each environment. A typed cluster stays, and the verb checks it. */
 export function inEnvironment(search: Search, parsed: Parsed, key: string): Search | Refusal {
   const { clusters, context } = search;
-  const environment = parsed.typed[parsed.action.params[key]?.target?.inEnvironment ?? ""];
+  const param = parsed.action.params[key]?.target?.inEnvironment ?? "";
+  const environment = parsed.typed[param];
   if (environment === undefined) return search;
   const there = clusters.all().filter((info) => info.environment === environment);
   if (there.length === 0) {
-    const known = [...new Set(clusters.all().map((info) => info.environment))].join(", ");
-    return refuse("not-promotable", `No cluster has the environment “${environment}”.`, `Environments: ${known}`);
+    const known = [...new Set(clusters.all().map((info) => info.environment))];
+    const says = `No cluster has the environment “${environment}”.`;
+    const near = nearest(environment, known);
+    const instead = (near.length > 0 ? near : known).map((one) => ({ [param]: one }));
+    return { ...refuse("not-promotable", says, `Environments: ${known.join(", ")}`), instead };
   }
   if (parsed.cluster !== null || /^[^/]*:/.test(parsed.typed[key] ?? "")) return search;
   const cluster = there.find(({ name }) => name === context.cluster)?.name ?? null;
