@@ -60,8 +60,9 @@ async function ofWorkload(rollback: Rollback): Promise<Planned> {
   const plan = await planOf(planner, invoked, withGit(occasion, "only"));
   const isCommit = isRefusal(plan) ? plan.isOfCommit === true : commitIn(plan.changes) !== undefined;
   if (!isCommit) return withoutCommit(rollback, plan);
-  const obstacle = await refusalReason(rollback, { invoked, plan });
-  if (obstacle === null) return { invoked, plan };
+  const committed = await toLastHealthy(rollback, plan);
+  const obstacle = await refusalReason(rollback, committed);
+  if (obstacle === null) return committed;
   const direct = withGit(occasion, "never");
   const other = await withoutCommit({ ...rollback, occasion: direct }, await planOf(planner, invoked, direct));
   const why = `No commit: ${obstacle}`;
@@ -71,6 +72,14 @@ async function ofWorkload(rollback: Rollback): Promise<Planned> {
       ? { ...other.plan, message: `${other.plan.message} ${why}` }
       : { ...other.plan, highlights: [...(other.plan.highlights ?? []), why] },
   };
+}
+
+async function toLastHealthy({ planner, invoked: typed, occasion }: Rollback, plan: Plan | Refusal): Promise<Planned> {
+  const to = isRefusal(plan) ? undefined : plan.lastHealthy;
+  if (to === undefined) return { invoked: typed, plan };
+  const invocation = { ...typed.invocation, args: { ...typed.invocation.args, to: String(to) } };
+  const invoked = { ...typed, args: { ...(typed.args as object), to }, invocation };
+  return { invoked, plan: await planOf(planner, invoked, withGit(occasion, "only")) };
 }
 
 const withGit = (occasion: Occasion, git: "only" | "never"): Occasion => ({

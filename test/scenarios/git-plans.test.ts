@@ -30,12 +30,14 @@ const rules = `  rules:
 const setImage = (name: string, tag: string) => `set image ${name} app=${imageOf(name, tag)}`;
 const configMap = (name: string, value: string) =>
   `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: ${name}, namespace: marketing }\ndata: { value: "${value}" }\n`;
+const broken = ["broken-1", "broken-2"];
 const password = "c0rrect-horse-battery";
 const secret = `apiVersion: v1\nkind: Secret\nmetadata: { name: db, namespace: marketing }\nstringData: { password: ${password} }\n`;
 
 test("plans of commits", async (t) => {
   const testEnv = await startGitTestEnv(t, {
     delivery: "commit",
+    imageTrouble: Object.fromEntries(broken.map((tag) => [imageOf("coupons", tag), "missing"])),
     files: Object.fromEntries(["flyers", "banners"].map((name) => [manifestPath(name), manifestOf(name, "v1")])),
     apps: [applicationOf("flyers", "manual"), applicationOf("banners", "manual")],
     config: (text) =>
@@ -110,6 +112,16 @@ test("plans of commits", async (t) => {
     await approve(testEnv, ben, card);
     assert.match(await waitForCardText(testEnv, card, /failed|already/), /has changed since the request|already/);
     assert.equal(head(), fixed.id);
+  });
+
+  await t.test("after two broken releases, a rollback commits the revision that still serves", async () => {
+    for (const tag of broken) {
+      testEnv.release("coupons", tag);
+      await sendCommandUntilSettled(testEnv, ana, "history coupons", new RegExp(`^(?!.*${tag})`, "s"));
+    }
+    assert.match(await ask("rollback coupons --dry-run"), /\(coupons:v1\.4\.0\), by commit/);
+    testEnv.release("coupons", "v1.4.0");
+    await testEnv.settled();
   });
 
   await t.test("Guarantee (git): Commits that wait for the bot's sync are shown and decided", async () => {

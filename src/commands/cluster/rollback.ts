@@ -127,6 +127,7 @@ export const rollback = defineChange({
       risks: [...badRevisionRisks(name, wanted.revision, wanted.problem), ...facts.risks],
       ...(current?.readyPods === 0 && at(live.object, "spec", "replicas") !== 0 && { replacesFailing: true }),
       ...(args.now && { isAtOnce: true }),
+      ...(args.to === undefined && lastHealthy(revisions, wanted, better)),
       notes: [
         ...read.notes,
         ...imageNotes(live, wanted, better),
@@ -155,6 +156,18 @@ function revisionAskedFor({ call: { body } }: ObjectChange, revisions: readonly 
       one.data === null ? isSameNormalized(one.template, template) : isSameNormalized(one.data, mapAt(body)),
     ) ?? refuse("no-such-revision", "The revision that was requested is no longer in the history.", "")
   );
+}
+
+/** One that still has ready pods, or else the last against which nothing is known. */
+function lastHealthy(
+  revisions: readonly Revision[],
+  wanted: Revision,
+  better: Revision | null,
+): Pick<Draft, "lastHealthy"> {
+  const serving = (better?.readyPods ?? 0) > 0 && wanted.readyPods === 0 ? better : null;
+  const found =
+    serving ?? revisions.findLast(({ revision, problem }) => revision <= wanted.revision && problem === undefined);
+  return found === undefined || found === wanted ? {} : { lastHealthy: found.revision };
 }
 
 const isOnlyRestarted = ({ object }: Workload, { template }: Revision): boolean =>

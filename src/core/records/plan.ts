@@ -206,6 +206,8 @@ export interface Draft {
   readonly triggeredBy?: TriggeredBy;
   /** For a rollback: the revision that it leaves had no ready pod. It is outside the digest. */
   readonly replacesFailing?: true;
+  /** For a rollback to the previous revision: an older one that is healthy, where that one is not. A commit takes it. */
+  readonly lastHealthy?: number;
   /** Where the change becomes a commit, the workload is also changed directly, before it. */
   readonly isAtOnce?: true;
   /** The change is the fault of a drill. */
