@@ -1,6 +1,5 @@
 // Benchmark baseline for idle memory: imports the packages that the bot needs in HTTP mode, and nothing else.
 import "@kubernetes/client-node";
-import "@slack/bolt";
 import "@slack/web-api";
 import "ajv/dist/2020.js";
 import "canonicalize";

@@ -7,12 +7,9 @@ import type { Clock } from "../../core/ports/clock.ts";
 export const acknowledgedWithinMs = 3_000;
 const pollMs = 50;
 
-/** Call once the server accepts no new connections. Keep-alive connections would hold it open forever. */
+/** Keep-alive connections would hold the server open forever. */
 export async function closeServer(server: Server, clock: Clock): Promise<void> {
-  const closed = new Promise<void>((resolve) => {
-    if (server.listening) server.close(() => resolve());
-    else server.once("close", resolve);
-  });
+  const closed = new Promise<void>((resolve) => server.close(() => resolve()));
   const over = new AbortController();
   const idle = async (): Promise<void> => {
     while (!over.signal.aborted) {

@@ -1,9 +1,6 @@
 // Connects the bot to Slack by Socket Mode or HTTP, routes all payloads to one handler, and shuts down cleanly.
 
-import { Server } from "node:http";
-import { App, type Receiver } from "@slack/bolt";
 import { within } from "../../core/async/within.ts";
-import type { Json } from "../../core/json/json.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
@@ -13,18 +10,18 @@ import { makeBackgroundTasks } from "./background-tasks.ts";
 import { respondWithFallback, withBlockFallback } from "./block-fallback.ts";
 import { type BlockStyle, BlockSupport } from "./block-support.ts";
 import { type Clients, makeClients } from "./clients.ts";
-import { acknowledgedWithinMs, closeServer } from "./close-server.ts";
+import { acknowledgedWithinMs } from "./close-server.ts";
 import { withCommandPrefix } from "./command-prefix.ts";
 import { directChannels } from "./direct-channels.ts";
-import { httpReceiver, type OtherPathHandler, serverLimits } from "./http-receiver.ts";
-import { slackLogger } from "./logger.ts";
+import { type OtherPathHandler, startHttpReceiver } from "./http-receiver.ts";
 import { makeOwnPosts, type OwnPosts } from "./own-posts.ts";
 import { makeReplyPriority, type ReplyPriority } from "./priority.ts";
-import type { Ack, SlackContext } from "./receive/context.ts";
+import type { SlackContext } from "./receive/context.ts";
 import { handle } from "./receive/handle.ts";
-import { makeSeen, type Seen } from "./seen.ts";
+import { type Deliver, deliverTo, type Receiver } from "./receiver.ts";
+import { makeSeen } from "./seen.ts";
 import { selectSupport } from "./select-support.ts";
-import { socketReceiver } from "./socket-receiver.ts";
+import type { SocketSettings } from "./socket-receiver.ts";
 import { tokenRefused, watchToken } from "./token-watch.ts";
 import { untilAnswered, type WaitListener } from "./until-answered.ts";
 import { fetchWorkspace, type SlackWorkspace } from "./workspace.ts";
@@ -130,7 +127,7 @@ export async function connectSlack(
   beside: OtherPathHandler = () => false,
   acknowledged: (ms: number) => void = () => undefined,
 ): Promise<Connection> {
-  const { settings, mode, clock, log } = slackSession;
+  const { mode, clock, log } = slackSession;
   const ended = Promise.withResolvers<string>();
   const works = makeBackgroundTasks(500, clock, log);
   const leaving = new AbortController();
@@ -145,32 +142,23 @@ export async function connectSlack(
     sockets = openedAt;
     appSockets = ofApp;
   };
-  const receiver = mode === "socket" ? socketFor(slackSession, ended.resolve, heard) : httpFor(slackSession, beside);
-  const app = new App({
-    receiver,
-    // Who the bot is was asked once; a token here would make Bolt ask and keep clients of its own.
-    authorize: async () => ({ botId: slackSession.home.botId, botUserId: slackSession.home.botUserId }),
-    ignoreSelf: false,
-    convoStore: false,
-    logger: slackLogger(log),
-  });
   const taking = new Set<Promise<void>>();
-  handleAllPayloads(app, {
+  const deliver = deliverTo({
     handle: (body, ack) => {
       const one = handle(receiveContext, body, ack).finally(() => taking.delete(one));
       taking.add(one);
       return one;
     },
-    replays: makeSeen(200_000, 605_000),
-    clock,
     log,
     acknowledged,
   });
-  const server: unknown = await app.start({ port: settings.port, host: settings.host }, serverLimits);
+  const receiver = await (mode === "socket"
+    ? socketFor(slackSession, { deliver, onEnd: ended.resolve, onSockets: heard })
+    : httpFor(slackSession, deliver, beside));
   let stopped: Promise<void> | null = null;
   return {
     mode,
-    port: portOf(server),
+    port: receiver.port,
     sockets: () => sockets,
     appSockets: () => appSockets,
     ended: ended.promise,
@@ -178,8 +166,7 @@ export async function connectSlack(
       stopped ??= (async () => {
         // A payload that came over a socket must be acknowledged over that socket.
         if (mode === "socket") await within(clock, acknowledgedWithinMs, Promise.allSettled(taking), () => undefined);
-        const stopped = Promise.resolve(app.stop()).catch(() => undefined);
-        await (server instanceof Server ? closeServer(server, clock) : within(clock, 500, stopped, () => undefined));
+        await receiver.stop();
         // A payload that is acknowledged may not have started its work yet.
         await within(clock, acknowledgedWithinMs, Promise.allSettled(taking), () => undefined);
         await works.settled(answersWithinMs);
@@ -199,49 +186,23 @@ const answersWithinMs = 10_000;
 /** Time to notify those whose command took longer. */
 const stopNoticeMs = 3_000;
 
-interface InboundHandler {
-  readonly handle: (body: Json, ack: Ack) => Promise<void>;
-  readonly replays: Seen;
-  readonly clock: Clock;
-  readonly log: Log;
-  readonly acknowledged: (ms: number) => void;
-}
-
-/** One listener for all: whatever Slack sends is acknowledged, known or not. */
-function handleAllPayloads(app: App, way: InboundHandler): void {
-  app.use(async (args) => {
-    const from = performance.now();
-    const give: unknown = "ack" in args ? args.ack : null;
-    const ack: Ack = async (response) => {
-      if (typeof give === "function") await (give as (response?: unknown) => Promise<void>)(response);
-      way.acknowledged(performance.now() - from);
-    };
-    const { slackSignature: signature, slackFreshUntil } = args.context as { [key: string]: unknown };
-    const until = typeof slackFreshUntil === "number" ? slackFreshUntil : undefined;
-    if (typeof signature === "string" && !way.replays.first(signature, way.clock.now(), until)) {
-      way.log.warn("duplicate request from Slack ignored");
-      return ack();
-    }
-    await way.handle(args.body as unknown as Json, ack);
-  });
-  app.error(async (error) => {
-    way.log.error("could not handle a payload from Slack", { error });
-  });
-}
-
-function socketFor(
-  slackSession: SlackSession,
-  onEnd: (code: string) => void,
-  onSockets: (openedAt: readonly number[], ofApp: number | null) => void,
-): Receiver {
-  const { settings, clock, log } = slackSession;
+/** Loaded here, since HTTP mode needs no library for sockets. */
+async function socketFor(
+  { settings, clock, log }: SlackSession,
+  listeners: Pick<SocketSettings, "deliver" | "onEnd" | "onSockets">,
+): Promise<Receiver> {
+  const { startSocketReceiver } = await import("./socket-receiver.ts");
   const url = settings.apiUrl === undefined ? {} : { apiUrl: settings.apiUrl };
-  return socketReceiver({ appToken: settings.appToken ?? "", ...url, clock, log, onEnd, onSockets });
+  return startSocketReceiver({ appToken: settings.appToken ?? "", ...url, clock, log, ...listeners });
 }
 
-function httpFor(slackSession: SlackSession, beside: OtherPathHandler): Receiver {
-  const { settings, clock, log } = slackSession;
-  return httpReceiver({ signingSecret: settings.signingSecret ?? "", clock, log, beside });
+function httpFor(
+  { settings, clock, log }: SlackSession,
+  deliver: Deliver,
+  beside: OtherPathHandler,
+): Promise<Receiver> {
+  const { signingSecret = "", port, host } = settings;
+  return startHttpReceiver({ signingSecret, port, host, clock, log, deliver, beside });
 }
 
 function makeSlackContext(slackSession: SlackSession, surface: Surface): Omit<SlackContext, "leaving"> {
@@ -270,12 +231,4 @@ function makeSlackContext(slackSession: SlackSession, surface: Surface): Omit<Sl
     draw: settings.draw,
     respond: (url, body) => respondWithFallback(url, body, { support: blockSupport, clock, log }),
   };
-}
-
-function portOf(server: unknown): number | null {
-  if (typeof server !== "object" || server === null || !("address" in server) || typeof server.address !== "function")
-    return null;
-  const address: unknown = server.address();
-  if (typeof address !== "object" || address === null || !("port" in address)) return null;
-  return typeof address.port === "number" ? address.port : null;
 }

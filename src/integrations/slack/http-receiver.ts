@@ -1,11 +1,15 @@
-// Receives Slack's requests in HTTP mode, and passes to Bolt only those that are fresh and signed.
+// Receives Slack's requests in HTTP mode, and delivers only those that are fresh, signed and no replay.
 
-import type { IncomingMessage, ServerResponse } from "node:http";
-import { HTTPReceiver } from "@slack/bolt";
+import { once } from "node:events";
+import { createServer, type IncomingMessage, type RequestListener, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
+import { closeServer } from "./close-server.ts";
+import { acknowledge, answerPayload } from "./http-answer.ts";
 import { slackBodyReader } from "./http-body.ts";
-import { slackLogger } from "./logger.ts";
+import type { Deliver, Receiver } from "./receiver.ts";
+import { makeSeen } from "./seen.ts";
 import { signatureCheck } from "./signature.ts";
 
 export const slackPath = "/slack/events";
@@ -15,6 +19,9 @@ const maxSkewSeconds = 300;
 
 export interface HttpSettings {
   readonly signingSecret: string;
+  readonly port: number;
+  readonly host: string;
+  readonly deliver: Deliver;
   readonly clock: Clock;
   readonly log: Log;
   /** Handles other paths, and returns true if it answered. It is never called for Slack's path. */
@@ -23,23 +30,29 @@ export interface HttpSettings {
 
 export type OtherPathHandler = (request: IncomingMessage, response: ServerResponse) => boolean;
 
-/** Bolt's own verification is off, so its listener must be called in one place only: after the signature is checked. */
-export function httpReceiver(settings: HttpSettings): HTTPReceiver {
-  const receiver = new HTTPReceiver({
-    signingSecret: settings.signingSecret,
-    signatureVerification: false,
-    endpoints: [slackPath],
-    logger: slackLogger(settings.log),
-    // Read only after verification, to detect a replayed request.
-    customPropertiesExtractor: ({ headers }) => ({
-      slackSignature: headers["x-slack-signature"],
-      slackFreshUntil: freshUntil(String(headers["x-slack-request-timestamp"])),
-    }),
+/** Rejects if it can't listen. */
+export async function startHttpReceiver(settings: HttpSettings): Promise<Receiver> {
+  const { port, host, clock, log } = settings;
+  const listener = requestListener(settings);
+  const server = createServer(serverLimits, (request, response) => {
+    try {
+      listener(request, response);
+    } catch (error) {
+      log.error("could not handle an HTTP request", { error: error instanceof Error ? error : null });
+      if (response.headersSent) response.destroy();
+      else response.writeHead(500).end();
+    }
   });
-  const passToBolt = receiver.requestListener;
+  await once(server.listen({ port, host }), "listening");
+  server.on("error", (error) => log.error("could not accept a connection", { error }));
+  return { port: (server.address() as AddressInfo).port, stop: () => closeServer(server, clock) };
+}
+
+function requestListener(settings: HttpSettings): RequestListener {
   const isSigned = signatureCheck(settings.signingSecret);
   const readBody = slackBodyReader();
-  receiver.requestListener = (request, response) => {
+  const replays = makeSeen(200_000, 605_000);
+  return (request, response) => {
     const isSlacks = request.url?.startsWith(slackPath) === true;
     if (!isSlacks && settings.beside?.(request, response) === true) return;
     const answerEmpty = (status: number): void => {
@@ -56,17 +69,23 @@ export function httpReceiver(settings: HttpSettings): HTTPReceiver {
     readBody(request, response)
       .then((body) => {
         if (body === null) return;
-        if (isSigned(request.headers, body)) return passToBolt(Object.assign(request, { rawBody: body }), response);
-        if (isCertificateCheck(request, body)) return answerEmpty(200);
-        settings.log.warn("a request without a valid signature was refused");
-        answerEmpty(401);
+        if (!isSigned(request.headers, body.raw)) {
+          if (isCertificateCheck(request, body.raw)) return answerEmpty(200);
+          settings.log.warn("a request without a valid signature was refused");
+          return answerEmpty(401);
+        }
+        const payload = body.payload();
+        if (payload === undefined) return answerEmpty(400);
+        const signature = String(request.headers["x-slack-signature"]);
+        if (replays.first(signature, settings.clock.now(), freshUntil(String(timestamp))))
+          return answerPayload(payload, response, settings);
+        settings.log.warn("duplicate request from Slack ignored");
+        acknowledge(response);
       })
       .catch(() => response.destroy());
   };
-  return receiver;
 }
 
-/** As Bolt routes. */
 const isEvent = ({ method, url = "" }: IncomingMessage): boolean =>
   method === "POST" && (url === slackPath || URL.parse(url, "http://localhost")?.pathname === slackPath);
 
@@ -86,7 +105,7 @@ export function freshUntil(timestamp: string): number {
 }
 
 /** Limits of the server against slow clients; Slack itself sends small requests at once. */
-export const serverLimits = {
+const serverLimits = {
   headersTimeout: 5_000,
   requestTimeout: 10_000,
   keepAliveTimeout: 60_000,

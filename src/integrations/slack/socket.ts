@@ -1,8 +1,8 @@
 // Opens and closes one Socket Mode connection to Slack, and reports when it ends or is about to.
 
-import { type App, SocketModeReceiver } from "@slack/bolt";
+import { SocketModeClient } from "@slack/socket-mode";
 import { within } from "../../core/async/within.ts";
-import { mapAt } from "../../core/json/json.ts";
+import { type Json, mapAt } from "../../core/json/json.ts";
 import { checkJsonLimits, tryJson } from "../../core/json/read-json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
@@ -11,6 +11,8 @@ import { webOptions } from "./clients.ts";
 import { failureOf, failureText, isTokenFailure } from "./failure.ts";
 import { slackLogger } from "./logger.ts";
 import { ignoreStalls, pongWithinMs } from "./pong-timeout.ts";
+import type { Ack } from "./receive/context.ts";
+import type { Deliver } from "./receiver.ts";
 
 export interface SlackSocketSettings {
   readonly appToken: string;
@@ -20,7 +22,7 @@ export interface SlackSocketSettings {
 }
 
 export interface SlackSocket {
-  readonly receiver: SocketModeReceiver;
+  readonly client: SocketModeClient;
   /** The socket is gone. */
   readonly lost: Promise<void>;
   /** Resolves with the reason when Slack announces that it will close the socket. The socket works until then. */
@@ -36,7 +38,7 @@ export type Opened =
 
 const helloMs = 10_000;
 
-export async function openSlackSocket(settings: SlackSocketSettings, app: App | null): Promise<Opened> {
+export async function openSlackSocket(settings: SlackSocketSettings, deliver: Deliver | null): Promise<Opened> {
   const { clock, log } = settings;
   const ended = new AbortController();
   // HTTP/1.1, so that the WebSocket has a connection of its own.
@@ -46,23 +48,23 @@ export async function openSlackSocket(settings: SlackSocketSettings, app: App | 
   dispatcher.on("connectionError", (_origin, _targets, error) => {
     proxySaid = proxyErrorIn(error)?.message;
   });
-  const receiver = new SocketModeReceiver({
+  const client = new SocketModeClient({
     dispatcher,
     appToken: settings.appToken,
     logger: slackLogger(log),
     clientPingTimeout: pongWithinMs,
     autoReconnectEnabled: false,
-    installerOptions: { clientOptions: { ...webOptions(settings), timeout: 5_000, retryConfig: { retries: 0 } } },
+    clientOptions: { ...webOptions(settings), timeout: 5_000, retryConfig: { retries: 0 } },
   });
-  if (app !== null) receiver.init(app);
-  const socket = watch(receiver, log);
+  client.on("slack_event", ({ body, ack }: { body?: Json; ack: Ack }) => void deliver?.(body ?? null, ack));
+  const socket = watch(client, log);
   // The SDK destroys the connection to a silent peer only if it made the dispatcher itself.
   void socket.lost.then(() => ended.abort());
   let goodbye: string | null = null;
   void socket.leaving.then((reason) => {
     goodbye = reason;
   });
-  const opening = receiver.start().then(
+  const opening = client.start().then(
     (): Opened => ({ kind: "open", line: socket }),
     (error: unknown): Opened => {
       const failure = failureOf(error);
@@ -81,8 +83,7 @@ export async function openSlackSocket(settings: SlackSocketSettings, app: App | 
  * Hides Slack's disconnect notice from the SDK, which would close the socket at once. That would lose the payloads that
  * Slack still sends, and the acknowledgements of earlier ones.
  */
-function watch(receiver: SocketModeReceiver, log: Log): SlackSocket {
-  const { client } = receiver;
+function watch(client: SocketModeClient, log: Log): SlackSocket {
   const lost = Promise.withResolvers<void>();
   const leaving = Promise.withResolvers<string>();
   client.on("disconnected", () => lost.resolve());
@@ -98,7 +99,7 @@ function watch(receiver: SocketModeReceiver, log: Log): SlackSocket {
     if (said?.kind === "hello") appSockets = said.count;
     for (const listener of own) listener.call(client, data, isBinary);
   });
-  return { receiver, lost: lost.promise, leaving: leaving.promise, appSockets: () => appSockets };
+  return { client, lost: lost.promise, leaving: leaving.promise, appSockets: () => appSockets };
 }
 
 type AboutSockets =
@@ -115,7 +116,7 @@ function aboutSockets(text: string): AboutSockets | null {
 
 /** Closing resolves only when the peer closes too: nobody waits for it. */
 export function closeSlackSocket(socket: SlackSocket, log: Log): void {
-  socket.receiver.client.disconnect().catch((error: unknown) => {
+  socket.client.disconnect().catch((error: unknown) => {
     log.debug("closing a socket to Slack failed", { error: error instanceof Error ? error : null });
   });
 }

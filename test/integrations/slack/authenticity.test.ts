@@ -209,7 +209,7 @@ it("the tests sign as Slack does", () => {
   );
 });
 
-it("a signed body beyond the limits of JSON is refused before Bolt parses it, as JSON and as a form", () =>
+it("a signed body beyond the limits of JSON is refused before it is parsed, as JSON and as a form", () =>
   onHttp(async ({ send, secret, effects }) => {
     const deep = `${"[".repeat(201)}${"]".repeat(201)}`;
     const json = `{"type":"url_verification","challenge":"c","a":${deep}}`;
