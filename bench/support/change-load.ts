@@ -12,6 +12,8 @@ export interface LoadTeam {
 export interface Round {
   readonly lanes: number;
   readonly changesPerLane: number;
+  /** How long people take before each vote. Without it they vote at once. */
+  readonly voteAfterMs?: number;
 }
 
 export interface RoundResult {
@@ -36,13 +38,17 @@ const isDone = /is done and verified/;
 const isLost = /failed|not confirmed|was denied|expired|must look/;
 const waitLimitMs = 120_000;
 
-export function makeLoad(slack: LocalSlack, channels: readonly string[]) {
+export function makeLoad(slack: LocalSlack, channels: readonly string[], wait: (ms: number) => Promise<unknown>) {
   const cards = expectations<string, Message>();
   const forms = expectations<string, ViewRecord>();
+  /** A card's buttons move when it is updated. */
+  const newest = new Map<string, Message>();
   slack.listen((change: Change) => {
     if (change.kind === "message") {
       const name = /lane-\d+x/.exec(change.message.text)?.[0];
-      if (name !== undefined && change.message.threadTs === undefined) cards.offer(name, change.message);
+      if (name === undefined || change.message.threadTs !== undefined) return;
+      if (newest.get(name)?.ts === change.message.ts) newest.set(name, change.message);
+      cards.offer(name, change.message);
     }
     if (change.kind === "modal") forms.offer(change.view.user, change.view);
   });
@@ -68,33 +74,37 @@ export function makeLoad(slack: LocalSlack, channels: readonly string[]) {
     return tookMs;
   }
 
-  async function change(lane: LoadTeam): Promise<{ readonly voteMs: readonly number[]; readonly tookMs: number }> {
+  async function change(lane: LoadTeam, voteAfterMs: number) {
     const name = deploymentOf(lane);
     const count = asked.get(lane.index) ?? 0;
     asked.set(lane.index, count + 1);
     const channel = channels[(lane.index * 7 + count) % channels.length] ?? "";
     const startedAt = performance.now();
-    const posted = cards.next(name, (card) => card.text.includes(waits));
+    const posted = cards.next(name, (card) => card.text.includes(waits) && hasApprove(card));
     const command = `scale shop/${name} ${count % 2 === 0 ? 2 : 1} because of the hour`;
     const outcome = await slack.as(lane.asker).command(channel, "/ops", command);
     if (!outcome.ok) throw new Error(`the command was not taken: ${JSON.stringify(outcome)}`);
     const card = await posted;
+    newest.set(name, card);
     const ended = cards.next(name, ({ ts, text }) => ts === card.ts && (isDone.test(text) || isLost.test(text)));
     const voteMs: number[] = [];
-    for (const voter of lane.voters) voteMs.push(await vote(voter, card));
+    for (const voter of lane.voters) {
+      if (voteAfterMs > 0) await wait(voteAfterMs);
+      voteMs.push(await vote(voter, newest.get(name) ?? card));
+    }
     const { text } = await ended;
     if (isLost.test(text)) throw new Error(`a change did not end well: ${text}`);
     return { voteMs, tookMs: performance.now() - startedAt };
   }
 
-  return async ({ lanes, changesPerLane }: Round): Promise<RoundResult> => {
+  return async ({ lanes, changesPerLane, voteAfterMs = 0 }: Round): Promise<RoundResult> => {
     const voteMs: number[] = [];
     const changeMs: number[] = [];
     const startedAt = performance.now();
     await Promise.all(
       Array.from({ length: lanes }, async (_, index) => {
         for (let count = 0; count < changesPerLane; count += 1) {
-          const done = await change(loadTeamOf(index));
+          const done = await change(loadTeamOf(index), voteAfterMs);
           voteMs.push(...done.voteMs);
           changeMs.push(done.tookMs);
         }
@@ -105,6 +115,9 @@ export function makeLoad(slack: LocalSlack, channels: readonly string[]) {
 }
 
 const says = (view: ViewRecord): string => JSON.stringify(view.view);
+
+/** The line in the channel where it was asked says the same, without buttons. */
+const hasApprove = ({ blocks }: Message): boolean => JSON.stringify(blocks).includes("cs:open-approve:");
 
 function approveOn({ blocks, text }: Message): string {
   const found = /"action_id":"(cs:open-approve:[0-9:]+)"/.exec(JSON.stringify(blocks))?.[1];
@@ -124,7 +137,7 @@ function expectations<K, T>() {
     },
     next: (key: K, wanted: (value: T) => boolean): Promise<T> =>
       new Promise((resolve, reject) => {
-        const timer = setTimeout(() => reject(new Error(`nothing came for ${String(key)}`)), waitLimitMs);
+        const timer = setTimeout(() => reject(new Error(`nothing came for ${String(key)}`)), waitLimitMs).unref();
         const found = (value: T): void => {
           clearTimeout(timer);
           resolve(value);
