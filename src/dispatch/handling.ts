@@ -50,7 +50,8 @@ export interface ExecutionContext extends ExecutionDeps {
 }
 
 export type ApplyOutcome =
-  | { readonly kind: "all-written" }
+  /** `request` is already being verified if that was recorded with its last write. */
+  | { readonly kind: "all-written"; readonly request: Request }
   /** Stopped at a change. All earlier changes are written. */
   | { readonly kind: "stopped"; readonly outcome: "failed" | "unknown"; readonly says: string }
   /** The runner is shutting down. Another one must do the remaining changes. */

@@ -44,9 +44,18 @@ const change: PreviewedChange = {
 };
 const plan: Plan = { ...makePlan("apply"), changes: [change] };
 
-const outcomeOf = async (live: KubeObject | null) =>
-  (await verifyFields({ readToWrite: async () => live } as unknown as Cluster, plan, { kind: "present", object }, []))
-    .kind;
+const how = { unstablePaths: [], signal: new AbortController().signal, progress: () => undefined };
+
+async function outcomeOf(live: KubeObject | null) {
+  const cluster: Pick<Cluster, "follow" | "readToWrite"> = {
+    async follow(_goal, _signal, _progress, seen) {
+      if (live !== null) seen?.(live);
+      return { kind: "reached", says: "flags exists." };
+    },
+    readToWrite: async () => null,
+  };
+  return (await verifyFields(cluster as Cluster, plan, { kind: "present", object }, how)).kind;
+}
 
 test("an object that holds what was written is confirmed, whatever else stands in it", async () => {
   assert.equal(await outcomeOf(flags("green")), "reached");

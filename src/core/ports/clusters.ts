@@ -161,9 +161,15 @@ export interface Cluster {
   finish(call: Call, options: Pick<WriteOptions, "requestId" | "deadlineMs">): Promise<void>;
   /**
    * Watches a goal with the caller's role until it is reached, it fails or the signal aborts. Reports progress as it
-   * changes. An object that was deleted and recreated is never watched.
+   * changes. An object that was deleted and recreated is never watched. `seen` gets each state of the object
+   * that is judged.
    */
-  follow(goal: WatchedGoal, signal: AbortSignal, progress: (step: Progress) => void): Promise<GoalOutcome>;
+  follow(
+    goal: WatchedGoal,
+    signal: AbortSignal,
+    progress: (step: Progress) => void,
+    seen?: (object: KubeObject) => void,
+  ): Promise<GoalOutcome>;
   /**
    * Identifies the cluster whatever its address, by the uid of its kube-system namespace. Once known, it is cached for
    * the life of the process.

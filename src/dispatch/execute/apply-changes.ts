@@ -17,13 +17,14 @@ import { applyEffectChange } from "./apply-effect.ts";
 import { applyReleaseChange } from "./apply-release.ts";
 import { awaitChangeBefore } from "./await-change.ts";
 import { leaseMs, type MaySend, planAgain, writeDeadlineMs } from "./context.ts";
-import { finishChange } from "./finish-change.ts";
+import { finishChange, needsFinishing } from "./finish-change.ts";
 import { checkMayWrite } from "./may-write.ts";
 import { throttleRetriesFor } from "./retry-throttled.ts";
 import { setSetting } from "./set-setting.ts";
 import type { MustLeave } from "./shutdown.ts";
 import { lostOrHalted, recordChangeStep } from "./step.ts";
 import { resolveUnknownOutcome } from "./unknown-outcome.ts";
+import { untilVerifying } from "./verify.ts";
 import { formatChangedPaths, sameChange, type WriteResult, writeChange } from "./write-change.ts";
 
 /** How often a write is tried when it conflicts. */
@@ -32,7 +33,12 @@ const maxAttempts = 5;
 export async function applyChanges(
   acting: ExecutionContext,
   request: Request,
-  of: { readonly holder: Holder; readonly maySend: MaySend; readonly mustLeave: MustLeave },
+  of: {
+    readonly holder: Holder;
+    readonly maySend: MaySend;
+    readonly mustLeave: MustLeave;
+    readonly isJustClaimed?: true;
+  },
 ): Promise<ApplyOutcome> {
   const { holder, maySend, mustLeave } = of;
   let current = request;
@@ -46,7 +52,9 @@ export async function applyChanges(
     const awaited = known === undefined ? await awaitChangeBefore(acting, current, { index, holder, mustLeave }) : null;
     if (awaited?.kind === "stopped") return { ...awaited, says: `${formatWrittenCount(current)} ${awaited.says}` };
     if (awaited !== null) return awaited;
-    const refusal = known === undefined ? await maySend(current) : null;
+    // The claim has just read halts and freezes, and `send` reads them again right before its call.
+    const isChecked = of.isJustClaimed === true && index === 0 && change.kind === "object";
+    const refusal = known === undefined && !isChecked ? await maySend(current) : null;
     if (refusal !== null) return { kind: "stopped", outcome: "failed", says: formatStopped(current, refusal) };
     const unready = await beforeChange(acting, current, { index, holder, isResumed: known !== undefined });
     if (unready !== null) return unready;
@@ -54,7 +62,7 @@ export async function applyChanges(
     if (done.kind !== "stepped") return done;
     current = done.request;
   }
-  return { kind: "all-written" };
+  return { kind: "all-written", request: current };
 }
 
 function applyChange(
@@ -158,15 +166,16 @@ type Sent = { readonly kind: "sent"; readonly request: Request; readonly result:
 async function send(acting: ExecutionContext, request: Request, one: ChangeStep<PreviewedChange>): Promise<Sent> {
   const { deps } = acting;
   const { holder, change } = one;
-  const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs });
-  if (isRefusal(alive)) return { kind: "lost", says: alive.message };
-  const intended = await recordChangeStep(acting, request, one, {
+  const heartbeat = { kind: "heartbeat", ...holder, leaseMs } as const;
+  const renewing = { ...one, followedBy: [heartbeat] };
+  const intended = await recordChangeStep(acting, request, renewing, {
     state: "intended",
     says: `${change.call.method} ${change.call.path}`,
   });
-  if (isRefusal(intended) && intended.code === "halted") return stoppedBefore(acting, alive, one, intended);
-  if (isRefusal(intended) && intended.code !== "already-so") return lostOrHalted(intended);
-  const held = isRefusal(intended) ? alive : intended;
+  if (isRefusal(intended) && intended.code === "halted") return stoppedBefore(acting, request, one, intended);
+  const isRepeated = isRefusal(intended) && intended.code === "already-so";
+  const held = isRepeated ? await transition(deps, request.id, heartbeat) : intended;
+  if (isRefusal(held)) return lostOrHalted(held);
   const cluster = acting.clusters.get(change.object.cluster);
   if (cluster === null)
     return { kind: "stopped", outcome: "failed", says: `Cluster ${change.object.cluster} is no longer configured.` };
@@ -221,7 +230,9 @@ async function settle(
   const { resourceVersion, auditId } = result;
   if (result.kind === "written") {
     const says = isEviction(one.change.call) ? "Evicted." : writtenAsApproved;
-    const step = await recordChangeStep(acting, request, one, { state: "written", says, resourceVersion, auditId });
+    const isLast = one.index === request.plan.changes.length - 1 && !needsFinishing(one.change);
+    const ending = { ...one, followedBy: isLast ? untilVerifying(one.holder) : [] };
+    const step = await recordChangeStep(acting, request, ending, { state: "written", says, resourceVersion, auditId });
     if (isRefusal(step)) return lostOrHalted(step);
     await finishChange(acting, request, one);
     return { kind: "stepped", request: step };

@@ -13,11 +13,14 @@ import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { verbOf } from "../hooks.ts";
 import { invokeAgain } from "../parse/invoke.ts";
 import { preparePlan } from "../plan/prepare.ts";
+import { ReadsOnce } from "../plan/reads-once.ts";
 
 /** A write is abandoned after this; shorter than the lease, so that nothing is sent under a lease that is over. */
 export const writeDeadlineMs = 5_000;
 /** A claim lives this long without a heartbeat; recovery waits for its end. */
 export const leaseMs = 10_000;
+/** The lease while a result is watched. Nothing is sent then, so it can be longer. */
+export const watchLeaseMs = 30_000;
 /** The time limit for the clean-up after a successful write. */
 export const finishDeadlineMs = 2_000;
 
@@ -62,9 +65,10 @@ export async function planAgain(acting: ExecutionContext, request: Request): Pro
       `The command “${request.invocation.verb}” no longer exists.`,
       "List of commands: `/ops help`",
     );
-  const invoked = await invokeAgain(acting.clusters, action, request.invocation);
+  const ports = new ReadsOnce().through(acting.portsFor(requester, action));
+  const invoked = await invokeAgain(ports.clusters, action, request.invocation);
   if (isRefusal(invoked)) return invoked;
-  const plan = await preparePlan(deps, acting.portsFor(requester, action), {
+  const plan = await preparePlan(deps, ports, {
     action,
     args: invoked.args,
     commandContext: {

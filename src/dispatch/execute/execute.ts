@@ -4,6 +4,7 @@ import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { newNonce, type RequestId } from "../../core/ids.ts";
 import { fullName } from "../../core/kube/kube.ts";
+import type { Tx } from "../../core/ports/store.ts";
 import { changedObjects, changesOnlySettings, markedAsInDrill, withTypedAs } from "../../core/records/plan.ts";
 import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -32,22 +33,17 @@ import { applyChanges } from "./apply-changes.ts";
 import { actAs, type JobOutcome, leaseMs, planAgain } from "./context.ts";
 import { checkMayWrite } from "./may-write.ts";
 import type { MustLeave } from "./shutdown.ts";
-import { handOver, startVerification, supersedeWatchers } from "./verify.ts";
+import { handOver, startVerification, supersedeWatchers, untilVerifying } from "./verify.ts";
 
 /** How long a request that can't start now waits before it is tried again. */
 const retryDelayMs = 3_000;
 
 export async function execute(executing: ExecutionDeps, id: RequestId, mustLeave: MustLeave): Promise<JobOutcome> {
   const { deps } = executing;
-  const request = await deps.store.requests.get(id);
-  if (request === null || request.state !== "approved") return { kind: "done" };
-  const { notBefore } = request.plan;
-  if (notBefore !== undefined && deps.clock.now() < notBefore) return { kind: "later", at: notBefore };
-  const waits = await reasonToWait(deps, request);
+  const locked = await deps.store.transact((tx) => lockTargets(deps, tx, id));
+  if (!("request" in locked)) return locked;
+  const { request, waits } = locked;
   if (waits !== null) return later(deps, request, waits);
-  const held = await takeLocks(deps, request);
-  if (held === "not-approved") return { kind: "done" };
-  if (held !== null) return later(deps, request, `waiting for ${held}, which is changing the same target`);
   refreshIdentities(deps, request);
   const acting = await actAs(executing, request);
   if (isRefusal(acting)) return giveUp(deps, request, acting);
@@ -66,28 +62,39 @@ export async function execute(executing: ExecutionDeps, id: RequestId, mustLeave
   const carried = await applyChanges(acting, claimed, {
     holder,
     mustLeave,
+    isJustClaimed: true,
     maySend: (now) => checkMayWrite(deps, now, { throughFreezes: goesThroughFreezes(deps, now) }),
   });
   await finishExecution(acting, claimed, { holder, carried });
   return { kind: "done" };
 }
 
-/** Only while it is still approved: a lock of a request that has ended in the meantime would never be freed. */
-async function takeLocks(deps: Deps, request: Request): Promise<RequestId | "not-approved" | null> {
-  return deps.store.transact(async (tx) => {
-    const now = await tx.requests.get(request.id);
-    return now?.state === "approved" ? tx.locks.take(lockKeys(now.plan), now.id) : "not-approved";
-  });
+/**
+ * Only while it is approved: a lock of a request that has ended would never be freed. It holds its locks if it `waits`
+ * for nothing.
+ */
+async function lockTargets(
+  deps: Deps,
+  tx: Tx,
+  id: RequestId,
+): Promise<JobOutcome | { readonly request: Request; readonly waits: string | null }> {
+  const request = await tx.requests.get(id);
+  if (request?.state !== "approved") return { kind: "done" };
+  const { notBefore } = request.plan;
+  if (notBefore !== undefined && deps.clock.now() < notBefore) return { kind: "later", at: notBefore };
+  const waits = await reasonToWait(deps, tx, request);
+  const held = waits === null ? await tx.locks.take(lockKeys(request.plan), id) : null;
+  return { request, waits: held === null ? waits : `waiting for ${held}, which is changing the same target` };
 }
 
 /** A halt stops everything except changes to the bot's own settings, or nobody could lift it. */
-async function reasonToWait(deps: Deps, request: Request): Promise<string | null> {
+async function reasonToWait(deps: Deps, tx: Tx, request: Request): Promise<string | null> {
   if (request.isUnreadable === true) return unreadable(request).message;
   const unknown = versionMismatch(deps, request);
   if (unknown !== null) return unknown;
   const locked = deps.checkChangesAllowed();
   if (locked !== null) return locked.message;
-  return changesOnlySettings(request.plan) ? null : haltNow(deps, request.requester);
+  return changesOnlySettings(request.plan) ? null : haltNow({ store: tx }, request.requester);
 }
 
 /** The card says what it waits for: the holder's name, the halt, the freeze. */
@@ -244,7 +251,9 @@ export async function finishExecution(
     await transition(deps, request.id, { kind: "ended", ...holder, outcome: carried.outcome, says: carried.says });
     return;
   }
-  const written = await transition(deps, request.id, { kind: "written-all", ...holder });
+  if (carried.request.state === "verifying") return startVerification(acting, carried.request, holder);
+  const [event, ...followedBy] = untilVerifying(holder);
+  const written = await transition(deps, request.id, event, { followedBy });
   if (isRefusal(written)) {
     deps.log.error("written but not recorded as such", { request: request.id, says: written.message });
     return;

@@ -4,6 +4,10 @@ import type { Request } from "../../core/records/request.ts";
 import type { ExecutionContext } from "../handling.ts";
 import { finishDeadlineMs } from "./context.ts";
 
+/** Only a server-side apply leaves something. Its request keeps its locks until that is removed. */
+export const needsFinishing = ({ call }: PreviewedChange): boolean =>
+  call.contentType === "application/apply-patch+yaml";
+
 export async function finishChange(
   { clusters }: Pick<ExecutionContext, "clusters">,
   request: Request,

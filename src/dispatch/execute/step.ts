@@ -1,4 +1,5 @@
 // Records what happened to one change of a request, guarded by the fencing token of its runner.
+import type { LifecycleEvent } from "../../approvals/lifecycle/events.ts";
 import { changeView } from "../../changes/view.ts";
 import type { PlannedChange } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
@@ -9,7 +10,9 @@ import { transition } from "../request/transition.ts";
 export async function recordChangeStep(
   executing: ExecutionDeps,
   request: Request,
-  one: Pick<ChangeStep<PlannedChange>, "index" | "holder"> & { readonly change: PlannedChange },
+  one: Pick<ChangeStep<PlannedChange>, "index" | "holder" | "change"> & {
+    readonly followedBy?: readonly LifecycleEvent[];
+  },
   step: Pick<StepRecord, "state" | "says"> & Partial<StepRecord>,
 ): Promise<Request | Refusal> {
   const whole: StepRecord = {
@@ -19,7 +22,8 @@ export async function recordChangeStep(
     auditId: null,
     ...step,
   };
-  return transition(executing.deps, request.id, { kind: "step-recorded", ...one.holder, step: whole });
+  const { holder, followedBy = [] } = one;
+  return transition(executing.deps, request.id, { kind: "step-recorded", ...holder, step: whole }, { followedBy });
 }
 
 export function lostOrHalted(refusal: Refusal): CutShort {

@@ -1,23 +1,34 @@
 // Verifies a change that rolls nothing out, by checking that the object still holds what was written.
-import { fullName } from "../../core/kube/kube.ts";
-import type { Cluster, GoalOutcome } from "../../core/ports/clusters.ts";
+import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { type Goal, objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { pathsChangedSince, readFresh } from "./write-change.ts";
+import { pathsChangedSince, readFresh, subresourceOf } from "./write-change.ts";
 
 type Present = Extract<Goal, { kind: "present" }>;
 
-/** After the object was found: reached only when every field that the plan set has the value that was approved. */
+interface Verifying {
+  readonly unstablePaths: readonly string[];
+  readonly signal: AbortSignal;
+  readonly progress: (step: Progress) => void;
+}
+
+/** Reached only when the object is there, and every field that the plan set has the value that was approved. */
 export async function verifyFields(
   cluster: Cluster,
   plan: Plan,
   goal: Present,
-  unstablePaths: readonly string[],
+  { unstablePaths, signal, progress }: Verifying,
 ): Promise<GoalOutcome> {
+  let seen: KubeObject | undefined;
+  const found = await cluster.follow(goal, signal, progress, (object) => {
+    seen = object;
+  });
+  if (found.kind !== "reached") return found;
   const name = fullName(goal.object);
   const change = objectChanges(plan.changes).find((one) => fullName(one.object) === name);
   if (change === undefined) return { kind: "reached", says: `${name} is there.` };
-  const live = await readFresh(cluster, change);
+  const live = seen !== undefined && subresourceOf(change) === undefined ? seen : await readFresh(cluster, change);
   if (isRefusal(live)) return { kind: "aborted", says: live.message };
   if (live === null) return { kind: "failed", says: `${name} is gone again.` };
   const paths = pathsChangedSince(change, live, unstablePaths);

@@ -1,6 +1,6 @@
 // Watches the goals of a written request, and marks it done only after they are verified.
 
-import type { Holder } from "../../approvals/lifecycle/events.ts";
+import type { Holder, LifecycleEvent } from "../../approvals/lifecycle/events.ts";
 import type { RequestId } from "../../core/ids.ts";
 import { type Json, textAt } from "../../core/json/json.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
@@ -8,7 +8,7 @@ import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.t
 import { noSpans } from "../../core/ports/spans.ts";
 import { isHalt } from "../../core/records/halt.ts";
 import type { Goal } from "../../core/records/plan.ts";
-import { awaitsMerge, type Request } from "../../core/records/request.ts";
+import { awaitsMerge, isApprovedWithRun, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { clusterConfig, type Deps } from "../deps.ts";
@@ -21,6 +21,7 @@ import { transition } from "../request/transition.ts";
 import { endDuplicatesLater } from "./already-done.ts";
 import { watchEffect } from "./apply-effect.ts";
 import { watchForBrokenPod } from "./broken-pod.ts";
+import { watchLeaseMs } from "./context.ts";
 import { scheduleMark } from "./mark-change.ts";
 import { entryOf } from "./setting-entry.ts";
 import { verifyFields } from "./verify-fields.ts";
@@ -31,8 +32,15 @@ import { isTemplateGoal, watchTemplate } from "./watch-template.ts";
 
 /** The abort reason at shutdown: another replica must verify the result. */
 const leaving = "leaving";
-const watchLeaseMs = 30_000;
 const heartbeatMs = 10_000;
+
+/** The events after a request's last write. */
+export function untilVerifying(holder: Holder): readonly [LifecycleEvent, LifecycleEvent] {
+  return [
+    { kind: "written-all", ...holder },
+    { kind: "heartbeat", ...holder, leaseMs: watchLeaseMs },
+  ];
+}
 
 /** Starts watching. Stops an earlier watch of the same request, whose fence no longer lets it record anything. */
 export function startVerification(acting: ExecutionContext, request: Request, holder: Holder): void {
@@ -146,6 +154,8 @@ interface HeartbeatOptions {
 
 /** A brief store outage must not end the watch. If the lease expires, recovery takes over. */
 async function keepLeaseAlive(deps: Deps, request: Request, { holder, signal, lost }: HeartbeatOptions): Promise<void> {
+  const isJustRenewed = (request.execution?.leaseUntil ?? 0) - deps.clock.now() > watchLeaseMs - 1_000;
+  if (isJustRenewed) await deps.clock.wait(heartbeatMs, signal);
   while (!signal.aborted) {
     try {
       const alive = await transition(deps, request.id, { kind: "heartbeat", ...holder, leaseMs: watchLeaseMs });
@@ -162,7 +172,8 @@ async function keepLeaseAlive(deps: Deps, request: Request, { holder, signal, lo
 
 async function watchGoals(acting: ExecutionContext, watch: Omit<GoalWatch, "progress">): Promise<GoalOutcome[]> {
   const { request } = watch;
-  const report = progressReporter(acting.deps, request);
+  // A step that its run's approvals cover has no card.
+  const report = isApprovedWithRun(request) ? () => undefined : progressReporter(acting.deps, request);
   const all: (Progress | null)[] = request.plan.goals.map(() => null);
   return Promise.all(
     request.plan.goals.map((goal, index) =>
@@ -211,6 +222,10 @@ async function watchGoal(acting: ExecutionContext, goal: Goal, how: GoalWatch): 
       signal,
       progress,
     });
+  if (goal.kind === "present") {
+    const unstablePaths = clusterConfig(deps, goal.object.cluster)?.unstablePaths ?? [];
+    return verifyFields(cluster, request.plan, goal, { unstablePaths, signal, progress });
+  }
   const outcome = await (isSet(goal)
     ? watchStatefulSet(cluster, goal, { clock: deps.clock, signal, progress })
     : cluster.follow(goal, signal, progress));
@@ -220,8 +235,7 @@ async function watchGoal(acting: ExecutionContext, goal: Goal, how: GoalWatch): 
       { job: goal.object, dataset: goal.validates, ended: outcome },
       { request, signal },
     );
-  if (goal.kind !== "present" || outcome.kind !== "reached") return outcome;
-  return verifyFields(cluster, request.plan, goal, clusterConfig(deps, goal.object.cluster)?.unstablePaths ?? []);
+  return outcome;
 }
 
 type Rollout = Extract<Goal, { kind: "rollout" }>;

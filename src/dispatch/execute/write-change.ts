@@ -84,11 +84,12 @@ function notSent(why: Refusal | "late"): WriteResult {
  * same versions. An eviction has none.
  */
 export async function readFresh(cluster: Cluster, change: PreviewedChange): Promise<KubeObject | null | Refusal> {
-  const own = `${pathOf(change.object)}/`;
-  const { path } = change.call;
-  return path.startsWith(own) && !isEviction(change.call)
-    ? cluster.readToWrite(change.object, path.slice(own.length))
-    : cluster.readToWrite(change.object);
+  return cluster.readToWrite(change.object, subresourceOf(change));
+}
+
+export function subresourceOf({ object, call }: PreviewedChange): string | undefined {
+  const own = `${pathOf(object)}/`;
+  return call.path.startsWith(own) && !isEviction(call) ? call.path.slice(own.length) : undefined;
 }
 
 /** Says why the approved call no longer fits: the object is replaced, missing, already there or changed. */

@@ -5,33 +5,22 @@ import { asApproved } from "../../changes/bound-fields.ts";
 import type { Identities } from "../../changes/change-view.ts";
 import { systemKey } from "../../changes/effect.ts";
 import { changeView } from "../../changes/view.ts";
-import { mapConcurrently } from "../../core/async/map-concurrently.ts";
-import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
-import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { noSpans } from "../../core/ports/spans.ts";
 import { undoIfWorseParam } from "../../core/records/auto-undo.ts";
 import { commitIn } from "../../core/records/git.ts";
 import { membershipIn } from "../../core/records/membership.ts";
-import type { ObjectChange, PreviewedChange } from "../../core/records/object-change.ts";
-import {
-  type Change,
-  type Draft,
-  effectChanges,
-  objectChanges,
-  type Plan,
-  type PlannedChange,
-} from "../../core/records/plan.ts";
+import { type Draft, effectChanges, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { fieldDifferences } from "../../kubernetes/diff.ts";
-import { normalizeForChange } from "../../kubernetes/normalise.ts";
-import { clusterConfig, type Deps } from "../deps.ts";
+import type { Deps } from "../deps.ts";
 import { askOwners } from "./owners.ts";
 import { planDigest } from "./plan-digest.ts";
 import type { PlanInput } from "./plan-input.ts";
-import { podsOf, stayingNotes, withoutPodCounts, withoutSparedBudgets } from "./pods-that-stay.ts";
+import { stayingNotes, withoutPodCounts, withoutSparedBudgets } from "./pods-that-stay.ts";
+import { noSuchCluster, previewAll } from "./preview.ts";
+import { ReadsOnce } from "./reads-once.ts";
 import { throughRollouts } from "./through-rollouts.ts";
 import { checkMayCreateToken } from "./token-right.ts";
 import { typedObjectsOf } from "./typed-objects.ts";
@@ -46,7 +35,8 @@ type Planning = Pick<Deps, "config" | "spans" | "effects">;
  * The same world, arguments and request time give the same plan, whoever computes it: Slack, the CLI, the executor. The ports
  * are the requester's: rights that the calls take and the requester would lack, even approved, are a refusal here.
  */
-export function preparePlan(deps: Planning, ports: Ports, input: PlanInput): Promise<Plan | Refusal> {
+export function preparePlan(deps: Planning, given: Ports, input: PlanInput): Promise<Plan | Refusal> {
+  const ports = new ReadsOnce().through(given);
   const about = { "countersign.verb": input.action.name };
   return (deps.spans ?? noSpans).within({ name: "plan", request: null, about }, async () => {
     const plan = await planOf(deps, ports, input);
@@ -64,8 +54,7 @@ async function planOf(deps: Planning, ports: Ports, input: PlanInput): Promise<P
   const decided = action.decide(facts, args, commandContext);
   if (isRefusal(decided)) return decided;
   const previewed = await previewAll(
-    deps,
-    ports.clusters,
+    { config: deps.config, clusters: ports.clusters, isApproved: commandContext.approved !== undefined },
     decided.changes.map((one) => asApproved(one, commandContext.approved)),
   );
   if (isRefusal(previewed)) return previewed;
@@ -133,44 +122,6 @@ export function pickPorts(ports: Ports, needs: readonly (keyof Ports)[]): Partia
   return Object.fromEntries(needs.map((name) => [name, ports[name]])) as Partial<Ports>;
 }
 
-async function previewAll(
-  deps: Pick<Deps, "config">,
-  clusters: Clusters,
-  changes: readonly Change[],
-): Promise<readonly PlannedChange[] | Refusal> {
-  const planned = await mapConcurrently(changes, atOnce, async (change) =>
-    change.kind === "object" ? preview(deps, clusters, change) : change,
-  );
-  const refusal = planned.find(isRefusal);
-  return refusal ?? planned.filter((one): one is PlannedChange => !isRefusal(one));
-}
-
-/** Objects whose dry runs are made together. */
-const atOnce = 8;
-
-/** Two dry runs: what differs between them cannot be promised to anybody. */
-async function preview(
-  deps: Pick<Deps, "config">,
-  clusters: Clusters,
-  change: ObjectChange,
-): Promise<PreviewedChange | Refusal> {
-  const cluster = clusters.get(change.object.cluster);
-  if (cluster === null) return noSuchCluster(change.object.cluster);
-  const lacking = await cluster.mayWrite(change.call);
-  if (lacking !== null) return lacking;
-  const [first, second] = await Promise.all([cluster.preview(change.call), cluster.preview(change.call)]);
-  if (isRefusal(first)) return first;
-  if (isRefusal(second)) return second;
-  if (change.operation === "delete" || first === null || second === null) return { ...change, after: null };
-  const allowed = clusterConfig(deps, change.object.cluster)?.unstablePaths ?? [];
-  const unstable = fieldDifferences(normalizeForChange(change, first), normalizeForChange(change, second)).map(
-    (one) => one.path,
-  );
-  const surprising = unstable.filter((path) => !allowed.includes(path));
-  if (surprising.length > 0) return unstableRefusal(change, surprising);
-  return { ...change, after: steady(change, first, second, unstable), ...(await podsOf(clusters, change, first)) };
-}
-
 /** Identifies the clusters and systems, so that an approval never applies to another one that took over the name. */
 async function identitiesOf(
   { effects }: Pick<Deps, "effects">,
@@ -204,44 +155,10 @@ function boundTo(change: PlannedChange, identities: Identities): PlannedChange {
   return identity === undefined ? change : { ...change, identity };
 }
 
-function noSuchCluster(name: string): Refusal {
-  return refuse("no-such-cluster", `Cluster “${name}” is no longer configured.`, "Clusters: `/ops status`");
-}
-
 export function noSuchSystem(name: string): Refusal {
   return refuse(
     "target-unreachable",
     `The system “${name}” is not configured.`,
     "The bot's admin must add it to the configuration.",
   );
-}
-
-function unstableRefusal(change: ObjectChange, paths: readonly string[]): Refusal {
-  return refuse(
-    "unstable-dry-run",
-    `A webhook of the cluster writes different values each time to ${fullName(change.object)}, at ${paths.join(", ")}.`,
-    "The bot's admin can allow this under clusters[].ignoreDifferences in the configuration.",
-  );
-}
-
-/** Where dry runs may differ, the value before stands in: such a path is neither shown nor part of the digest. */
-function steady(change: ObjectChange, first: KubeObject, second: KubeObject, unstable: readonly string[]): KubeObject {
-  if (unstable.length === 0) return normalizeForChange(change, first);
-  return withoutPaths(normalizeForChange(change, first), normalizeForChange(change, second), change.before);
-}
-
-function withoutPaths(first: KubeObject, second: KubeObject, before: KubeObject | null): KubeObject {
-  const kept: Record<string, KubeObject[string]> = {};
-  for (const [key, value] of Object.entries(first)) {
-    const other = second[key];
-    const old = before === null ? undefined : before[key];
-    if (JSON.stringify(value) === JSON.stringify(other)) kept[key] = value;
-    else if (isMap(value) && isMap(other)) kept[key] = withoutPaths(value, other, isMap(old) ? old : null);
-    else if (old !== undefined) kept[key] = old;
-  }
-  return kept;
-}
-
-function isMap(value: unknown): value is KubeObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

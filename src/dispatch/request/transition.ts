@@ -1,7 +1,7 @@
 // Applies one event to a request, and stores the new state with all its effects in one durable transaction.
 
 import type { Effect, LifecycleContext, LifecycleEvent, Stepped } from "../../approvals/lifecycle/events.ts";
-import { step } from "../../approvals/lifecycle/lifecycle.ts";
+import { stepThrough } from "../../approvals/lifecycle/step-through.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
@@ -28,6 +28,8 @@ export interface TransitionOptions {
   readonly byUserId?: string;
   /** More work for the same transaction, after the transition. A refusal takes all of it back. */
   readonly also?: (tx: Tx, request: Request) => Promise<Refusal | null>;
+  /** Further events for the same transaction, as far as they are not refused. None of them may count votes. */
+  readonly followedBy?: readonly LifecycleEvent[];
 }
 
 /** Events that count votes look up the voters. Other events must not wait for the directory, or fail with it. */
@@ -102,7 +104,7 @@ async function stepStored(
       halted: halt !== null,
       halt: haltKindOf(halt),
     };
-    const next = step(request, event, context);
+    const next = stepThrough(request, [event, ...(options.followedBy ?? [])], context);
     if (isRefusal(next)) return next;
     const refusal = (await options.also?.(tx, next.request)) ?? null;
     if (refusal !== null) return refusal;

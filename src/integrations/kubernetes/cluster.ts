@@ -180,9 +180,10 @@ function clusterFor(shared: Shared, caller: Caller): Cluster {
       if (isJsonObject(live)) await fixLastApplied(writer, call, options, live);
     },
     hide: known.hide,
-    follow: async (goal, signal, progress) => {
+    follow: async (goal, signal, progress, told) => {
+      const seen = (object: KubeObject) => told?.(shown({ apiVersion: apiVersionOf(goal.object.kind), ...object }));
       const backOff = new BackOff(api.timing, parts.random);
-      return await watchGoal({ api: writer, clock, backOff, signal, progress }, goal).finally(() =>
+      return await watchGoal({ api: writer, clock, backOff, signal, progress, seen }, goal).finally(() =>
         shared.reads.forget(),
       );
     },

@@ -24,6 +24,7 @@ export interface WatchGoalParts {
   readonly backOff: BackOff;
   readonly signal: AbortSignal;
   readonly progress: (step: Progress) => void;
+  readonly seen?: (object: JsonObject) => void;
 }
 
 /**
@@ -35,6 +36,7 @@ export async function watchGoal(parts: WatchGoalParts, goal: WatchedGoal): Promi
   const { path, query } = firstRequest(goal);
   const told = { says: "" };
   const judgeAndReport = (object: JsonObject | null): GoalOutcome | null => {
+    if (object !== null) parts.seen?.(object);
     const { outcome, progress } = judge(goal, object);
     if (progress.says !== told.says) parts.progress(progress);
     told.says = progress.says;

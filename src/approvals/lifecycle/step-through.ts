@@ -1,0 +1,33 @@
+// Applies several events to a request in a row, so that one transaction stores them all.
+
+import type { Request } from "../../core/records/request.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { Effect, LifecycleContext, LifecycleEvent, Stepped } from "./events.ts";
+import { step } from "./lifecycle.ts";
+
+/** Only the first event can refuse. A later one that is refused is left out, with all that follow it. */
+export function stepThrough(
+  request: Request,
+  [first, ...later]: readonly [LifecycleEvent, ...LifecycleEvent[]],
+  context: LifecycleContext,
+): Stepped | Refusal {
+  let reached = step(request, first, context);
+  if (isRefusal(reached)) return reached;
+  for (const event of later) {
+    // Together they make one revision.
+    const next = step({ ...reached.request, revision: request.revision }, event, context);
+    if (isRefusal(next)) break;
+    // The claim stored the job that recovers, and that job repeats for as long as the lease is renewed.
+    const added = event.kind === "heartbeat" ? next.effects.filter((one) => !isJob(one, "recover")) : next.effects;
+    const kept: readonly Effect[] = reached.effects.filter((one) => !added.some((newer) => replaces(newer, one)));
+    reached = { request: next.request, effects: [...kept, ...added] };
+  }
+  return reached;
+}
+
+const isJob = (effect: Effect, job: string): boolean => effect.kind === "schedule" && effect.job === job;
+
+/** Cards and direct messages show the last state only. */
+function replaces(newer: Effect, older: Effect): boolean {
+  return (newer.kind === "card" && older.kind === "card") || (isJob(newer, "digest") && isJob(older, "digest"));
+}

@@ -1,0 +1,100 @@
+// Dry-runs the calls of a draft, to learn what the server would store.
+
+import { mapConcurrently } from "../../core/async/map-concurrently.ts";
+import type { Json } from "../../core/json/json.ts";
+import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import type { ObjectChange, PreviewedChange } from "../../core/records/object-change.ts";
+import type { Change, PlannedChange } from "../../core/records/plan.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { fieldDifferences } from "../../kubernetes/diff.ts";
+import { normalizeForChange } from "../../kubernetes/normalise.ts";
+import { clusterConfig, type Deps } from "../deps.ts";
+import { podsOf } from "./pods-that-stay.ts";
+
+interface Previewing extends Pick<Deps, "config"> {
+  readonly clusters: Clusters;
+  /** The changes are approved, and planned again before they run. */
+  readonly isApproved: boolean;
+}
+
+/** Objects whose dry runs are made together. */
+const atOnce = 8;
+
+export async function previewAll(
+  previewing: Previewing,
+  changes: readonly Change[],
+): Promise<readonly PlannedChange[] | Refusal> {
+  const planned = await mapConcurrently(changes, atOnce, async (change) =>
+    change.kind === "object" ? preview(previewing, change) : change,
+  );
+  const refusal = planned.find(isRefusal);
+  return refusal ?? planned.filter((one): one is PlannedChange => !isRefusal(one));
+}
+
+/**
+ * What differs between two dry runs cannot be promised to anybody. An approved change always gets both. Any other gets
+ * the second only where the server may write values of its own.
+ */
+async function preview(previewing: Previewing, change: ObjectChange): Promise<PreviewedChange | Refusal> {
+  const { clusters, isApproved } = previewing;
+  const cluster = clusters.get(change.object.cluster);
+  if (cluster === null) return noSuchCluster(change.object.cluster);
+  const allowed = clusterConfig(previewing, change.object.cluster)?.unstablePaths ?? [];
+  const dryRun = () => cluster.preview(change.call);
+  const [first, beside] = await Promise.all([dryRun(), isApproved || allowed.length > 0 ? dryRun() : undefined]);
+  // The dry run needs the same rights as the call. The review only says which one is missing, and who can give it.
+  if (isRefusal(first)) return (first.code === "cluster-forbids" ? await cluster.mayWrite(change.call) : null) ?? first;
+  if (isRefusal(beside)) return beside;
+  if (change.operation === "delete" || first === null) return { ...change, after: null };
+  const after = normalizeForChange(change, first);
+  const second = beside === undefined && hasServerValues(change, after) ? await dryRun() : beside;
+  if (isRefusal(second)) return second;
+  if (second === null) return { ...change, after: null };
+  const again = second === undefined ? after : normalizeForChange(change, second);
+  const unstable = again === after ? [] : fieldDifferences(after, again).map((one) => one.path);
+  const surprising = unstable.filter((path) => !allowed.includes(path));
+  if (surprising.length > 0) return unstableRefusal(change, surprising);
+  const steady = unstable.length === 0 ? after : withoutPaths(after, again, change.before);
+  return { ...change, after: steady, ...(await podsOf(clusters, change, first)) };
+}
+
+/** Whether a changed field has a value that the call does not hold: a default, or what a webhook wrote. */
+function hasServerValues({ before, call }: ObjectChange, after: KubeObject): boolean {
+  const sent = new Set(valuesIn(call.body));
+  return fieldDifferences(before, after).some((field) => valuesIn(field.after).some((value) => !sent.has(value)));
+}
+
+function valuesIn(value: Json | undefined): readonly Json[] {
+  if (value === undefined || value === null) return [];
+  return typeof value === "object" ? Object.values(value).flatMap(valuesIn) : [value];
+}
+
+export function noSuchCluster(name: string): Refusal {
+  return refuse("no-such-cluster", `Cluster “${name}” is no longer configured.`, "Clusters: `/ops status`");
+}
+
+function unstableRefusal(change: ObjectChange, paths: readonly string[]): Refusal {
+  return refuse(
+    "unstable-dry-run",
+    `A webhook of the cluster writes different values each time to ${fullName(change.object)}, at ${paths.join(", ")}.`,
+    "The bot's admin can allow this under clusters[].ignoreDifferences in the configuration.",
+  );
+}
+
+/** Where dry runs may differ, the value before stands in: such a path is neither shown nor part of the digest. */
+function withoutPaths(first: KubeObject, second: KubeObject, before: KubeObject | null): KubeObject {
+  const kept: Record<string, KubeObject[string]> = {};
+  for (const [key, value] of Object.entries(first)) {
+    const other = second[key];
+    const old = before === null ? undefined : before[key];
+    if (JSON.stringify(value) === JSON.stringify(other)) kept[key] = value;
+    else if (isMap(value) && isMap(other)) kept[key] = withoutPaths(value, other, isMap(old) ? old : null);
+    else if (old !== undefined) kept[key] = old;
+  }
+  return kept;
+}
+
+function isMap(value: unknown): value is KubeObject {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}

@@ -1,0 +1,59 @@
+// Remembers what one planning has read from the clusters, so that it asks for nothing twice.
+
+import { textAt } from "../../core/json/json.ts";
+import { type Kind, type KubeObject, type Locator, pathOf } from "../../core/kube/kube.ts";
+import type { Cluster, KubeList } from "../../core/ports/clusters.ts";
+import type { Ports } from "../../core/ports/index.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+
+/** For one caller and one planning. Whoever must see the present reads through the ports that were given. */
+export class ReadsOnce {
+  readonly #objects = new Map<string, Promise<KubeObject | null | Refusal>>();
+  readonly #lists = new Map<string, Promise<KubeList | Refusal>>();
+
+  through(ports: Ports): Ports {
+    const { clusters } = ports;
+    const get = (name: string): Cluster | null => {
+      const cluster = clusters.get(name);
+      return cluster && this.#remembering(name, cluster);
+    };
+    return { ...ports, clusters: { ...clusters, get } };
+  }
+
+  /** The resourceVersion that the planning saw; empty if it did not read or find the object. */
+  async versionOf(object: Locator): Promise<string> {
+    const seen = await this.#objects.get(keyOf(object.cluster, object));
+    return isRefusal(seen) ? "" : textAt(seen, "metadata", "resourceVersion");
+  }
+
+  #remembering(name: string, cluster: Cluster): Cluster {
+    return {
+      ...cluster,
+      read: (object) =>
+        isSecret(object.kind)
+          ? cluster.read(object)
+          : once(this.#objects, keyOf(name, object), () => cluster.read(object)),
+      list: (query) =>
+        isSecret(query.kind)
+          ? cluster.list(query)
+          : once(this.#lists, `${name} ${JSON.stringify(query)}`, () => cluster.list(query)),
+    };
+  }
+}
+
+const keyOf = (cluster: string, object: Locator): string => `${cluster} ${pathOf(object)}`;
+
+/** Each view of a cluster learns the values that it must hide by reading them itself. */
+const isSecret = ({ group, kind }: Kind): boolean => group === "" && kind === "Secret";
+
+/** A refusal may be over by the next time. */
+function once<T>(known: Map<string, Promise<T>>, key: string, ask: () => Promise<T>): Promise<T> {
+  const answer =
+    known.get(key) ??
+    ask().then((found) => {
+      if (isRefusal(found)) known.delete(key);
+      return found;
+    });
+  known.set(key, answer);
+  return answer;
+}
