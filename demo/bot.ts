@@ -36,6 +36,7 @@ export interface DemoBotOptions {
   readonly named: (variable: string) => string | undefined;
   readonly openBroker: NonNullable<BotOptions["openBroker"]>;
   readonly pace?: NonNullable<BotOptions["pace"]>;
+  readonly joins?: boolean;
   readonly log: Log;
 }
 

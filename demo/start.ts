@@ -143,7 +143,10 @@ export async function startDemo(options: DemoOptions): Promise<Demo> {
     const { openBroker } = systems;
     const named = (variable: string) => git?.named(variable) ?? systems.named(variable);
     const botIn: DemoBotOptions = { slack, identity, named, openBroker, log: options.log };
-    const bot = await startConfigured(configured, options.isFast ? { ...botIn, pace: unlimitedPace } : botIn);
+    const bot = await startConfigured(
+      configured,
+      options.isFast ? { ...botIn, pace: unlimitedPace, joins: false } : botIn,
+    );
     closing.push(() => bot.stop());
     claimed.say(slack.pageUrl);
     isUp = true;

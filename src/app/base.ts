@@ -4,6 +4,7 @@ import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { People } from "../core/ports/people.ts";
 import type { Job } from "../core/ports/store.ts";
+import type { OutboxMessage } from "../core/records/outbox.ts";
 import type { Refusal } from "../core/refusal.ts";
 import type { Providers } from "../dispatch/sign-in/deps.ts";
 import type { ConnectedDatabase } from "../store/postgres/open.ts";
@@ -56,6 +57,8 @@ interface WriteNotification {
   readonly audit: number;
   /** The jobs that were added. */
   readonly put?: readonly Job[];
+  /** The messages that were put into the outbox. */
+  readonly messages?: readonly OutboxMessage[];
   /** Set if the store has lost records that it once held. */
   readonly loss?: AuditLoss;
 }

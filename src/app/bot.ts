@@ -39,6 +39,8 @@ export interface BotOptions {
   readonly openProviders?: OpenProviders;
   /** Replaces Slack's documented rate limits, to measure the bot without them. */
   readonly pace?: Pace;
+  /** False sends routine updates and audit lines without holding them; for scripts and tests. */
+  readonly joins?: boolean;
 }
 
 export interface Bot {

@@ -202,8 +202,8 @@ async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
   opening.commandLine.setPruning(pruning);
   await schedulePruning(base, record.store);
   await configureFeatures();
-  const { pace } = opening.options;
-  const jobs = startWorkers(base, { record, workspace, identity, dispatch, operations, queue, pruning, pace });
+  const { pace, joins } = opening.options;
+  const jobs = startWorkers(base, { record, workspace, identity, dispatch, operations, queue, pruning, pace, joins });
   const { handling } = dispatch;
   const context = { ...base, handling, resourceServer: openResourceServer(base), accountOf: identity.accountOf };
   const served = features.flatMap((feature) => feature.serve?.(context) ?? []);

@@ -1,6 +1,6 @@
 // Starts the background workers: the outbox sender and the job runner.
 import type { Jobs } from "../core/ports/jobs.ts";
-import { dueWithoutOutdatedAsks } from "../dispatch/request/outdated-asks.ts";
+import { isOutdatedAsk } from "../dispatch/request/outdated-asks.ts";
 import type { Pace } from "../integrations/slack/outbox/pace.ts";
 import { startOutbox } from "../integrations/slack/outbox/run.ts";
 import type { OutboxStore } from "../integrations/slack/outbox/sender.ts";
@@ -21,9 +21,10 @@ export function startWorkers(
     readonly queue: QueueSource | null;
     readonly pruning: Pruning;
     readonly pace: Pace | undefined;
+    readonly joins: boolean | undefined;
   },
 ): Jobs {
-  const { record, workspace, dispatch, operations, queue, pruning, pace } = opened;
+  const { record, workspace, dispatch, operations, queue, pruning, pace, joins } = opened;
   const { clock, log, closing, notifier, database } = base;
   const { store } = record;
   const lease = database === null ? permanentLease(clock) : holdLeaderLease("outbox", { store, clock, log });
@@ -31,7 +32,7 @@ export function startWorkers(
   const marks: OutboxStore = {
     ...store.outbox,
     ...dispatch.outbox,
-    due: dueWithoutOutdatedAsks(store, clock),
+    isOutdated: (row) => isOutdatedAsk(store, row, clock.now()),
     // A process that is alone with the store need not record its claims.
     ...(database === null ? { claim: async () => "claimed" } : {}),
     markSent: async (ids, sent, how) => {
@@ -45,9 +46,9 @@ export function startWorkers(
       );
     },
   };
-  const outbox = startOutbox(workspace.reached, marks, lease, pace);
+  const outbox = startOutbox(workspace.reached, marks, lease, { pace, joins, isAlone: database === null });
   closing.add(() => outbox.stop());
-  notifier.listen(() => outbox.nudge());
+  notifier.listen(({ messages = [], loss }) => (loss === undefined ? outbox.told(messages) : outbox.forget()));
   const handlers = { ...operations.tracedJobs(dispatch.jobs), prune: pruning.job };
   return startJobs(base, { store, handlers, waits: dispatch.waits, queue, isAlone: database === null });
 }

@@ -1,9 +1,15 @@
 // Appends an audit record and queues its line for the audit channel, in one transaction.
 
 import type { Tx } from "../core/ports/store.ts";
-import type { AuditEvent, AuditRecord } from "../core/records/audit.ts";
+import type { AuditCode, AuditEvent, AuditRecord } from "../core/records/audit.ts";
 import { redactJson } from "../core/secrets/secrets.ts";
 import { auditLine } from "./render/audit-line.ts";
+
+/** The steps of a request that goes well. Its start, its end, break-glass and whatever else happens are not among them. */
+const routineCodes: ReadonlySet<AuditCode> = new Set([
+  ...(["request.posted", "approvers.asked", "look.started", "look.ended", "vote.cast", "request.approved"] as const),
+  ...(["execution.claimed", "write.intended", "write.done", "execution.verified", "run.step"] as const),
+]);
 
 /**
  * The record is authoritative and the post is a copy. Secrets are redacted from both. The lines of one request form a
@@ -20,6 +26,7 @@ export async function appendAudit(tx: Tx, event: AuditEvent, auditChannel: strin
     message: auditLine(record),
     request: event.request,
     lane: "audit",
+    routine: root !== null && event.outcome === "ok" && routineCodes.has(event.code),
   });
   return record;
 }

@@ -37,6 +37,13 @@ export function statementOf(query: CompiledQuery, mustChange?: number): Statemen
   return mustChange === undefined ? statement : { ...statement, mustChange };
 }
 
+/** Repeats the first value until the length is a power of two, so that few statements with a list are planned. */
+export function padded<T>(values: readonly T[]): readonly T[] {
+  const [first] = values;
+  if (first === undefined) return values;
+  return Array.from({ length: 2 ** Math.ceil(Math.log2(values.length)) }, (_, index) => values[index] ?? first);
+}
+
 function driverOn(run: RunStatement): Driver {
   const connection: DatabaseConnection = {
     async executeQuery<R>(query: CompiledQuery): Promise<QueryResult<R>> {

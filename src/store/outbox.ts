@@ -4,8 +4,9 @@ import { type RawBuilder, sql } from "kysely";
 import type { OutboxReads } from "../core/ports/store.ts";
 import type { OutboxMessage, OutboxRow } from "../core/records/outbox.ts";
 import type { Transaction, Writes } from "./backend.ts";
-import type { Database } from "./dialect.ts";
+import { type Database, padded } from "./dialect.ts";
 import { outboxBody, readOutboxBody } from "./outbox-body.ts";
+import { outboxClaims } from "./outbox-claims.ts";
 import { type OutboxOptions, outboxMarks } from "./outbox-marks.ts";
 import type { OutboxTableRow } from "./tables.ts";
 
@@ -17,42 +18,37 @@ const rowsPerStatement = 16;
  * A sender that holds the older row marks only that one, so the newer is still sent. The position and claim stay: if
  * another process sent the newer meanwhile, the older could reach Slack last and stay. `doubt_until` stays too.
  */
-export function putMessages(transaction: Transaction, messages: readonly OutboxMessage[], now: number): void {
+export function putMessages(
+  transaction: Transaction,
+  messages: readonly OutboxMessage[],
+  options: OutboxOptions,
+): void {
   const rows = newestForms(messages);
   for (let first = 0; first < rows.length; first += rowsPerStatement)
-    putSome(transaction, rows.slice(first, first + rowsPerStatement), now);
+    putSome(transaction, rows.slice(first, first + rowsPerStatement), options);
 }
 
-function putSome(transaction: Transaction, messages: readonly OutboxMessage[], now: number): void {
+function putSome(transaction: Transaction, messages: readonly OutboxMessage[], options: OutboxOptions): void {
   const { length } = messages;
-  const row = `SELECT value - CAST(? AS BIGINT), value - CAST(? AS BIGINT), CAST(? AS TEXT), CAST(? AS INTEGER),
+  const now = options.now();
+  const row = `SELECT value + CAST(? AS BIGINT), value + CAST(? AS BIGINT), CAST(? AS TEXT), CAST(? AS INTEGER),
       CAST(? AS BIGINT), CAST(? AS BIGINT), 0, NULL, CAST(? AS TEXT), CAST(? AS TEXT), NULL, 0
     FROM counters WHERE name = 'outbox'`;
+  const insert = {
+    sql: `INSERT INTO outbox (id, position, key, living, created_at, due_at, attempts, dropped, channel, body, claimed_by, claimed_until)
+      ${messages.map(() => row).join(" UNION ALL ")}
+      ON CONFLICT (key) WHERE living = 1 AND dropped IS NULL
+      DO UPDATE SET id = excluded.id, due_at = excluded.due_at, attempts = 0, channel = excluded.channel, body = excluded.body,
+        created_at = CASE WHEN outbox.created_at < excluded.created_at THEN outbox.created_at ELSE excluded.created_at END`,
+    params: messages.flatMap((message, index) => {
+      const { key, living, to } = message;
+      return [index + 1, index + 1, key, living ? 1 : 0, now, now, to.channelId, outboxBody(message)];
+    }),
+    mustChange: length,
+  };
+  const count = { sql: "UPDATE counters SET value = value + ? WHERE name = 'outbox'", params: [length] };
   transaction.wrote.outbox += length;
-  transaction.later(
-    { sql: "UPDATE counters SET value = value + ? WHERE name = 'outbox'", params: [length], mustChange: 1 },
-    {
-      sql: `INSERT INTO outbox (id, position, key, living, created_at, due_at, attempts, dropped, channel, body, claimed_by, claimed_until)
-        ${messages.map(() => row).join(" UNION ALL ")}
-        ON CONFLICT (key) WHERE living = 1 AND dropped IS NULL
-        DO UPDATE SET id = excluded.id, due_at = excluded.due_at, attempts = 0, channel = excluded.channel, body = excluded.body,
-          created_at = CASE WHEN outbox.created_at < excluded.created_at THEN outbox.created_at ELSE excluded.created_at END`,
-      params: messages.flatMap((message, index) => {
-        const before = length - 1 - index;
-        return [
-          before,
-          before,
-          message.key,
-          message.living ? 1 : 0,
-          now,
-          now,
-          message.to.channelId,
-          outboxBody(message),
-        ];
-      }),
-      mustChange: length,
-    },
-  );
+  transaction.later(...options.together([insert, count]));
 }
 
 /** Keeps only the last version of each living message, at the position of its first. */
@@ -81,6 +77,18 @@ export function outboxOn(database: Database, writer: Writes, options: OutboxOpti
       const { rows } = await firstOfEachChannel(now, perChannel, leftOut).execute(database);
       return rows.map(outboxRowOf);
     },
+    async after(id, limit) {
+      // The limit is inside the join, so that no body beyond it is read.
+      const { rows } = await sql<(OutboxTableRow | { id: null }) & { last_id: number }>`
+        SELECT counters.value AS last_id, waiting.* FROM counters
+        LEFT JOIN (SELECT * FROM outbox WHERE id > ${id} AND dropped IS NULL ORDER BY id LIMIT ${limit}) waiting ON 1 = 1
+        WHERE counters.name = 'outbox' ORDER BY waiting.id`.execute(database);
+      return {
+        rows: rows.flatMap((row) => (row.id === null ? [] : [outboxRowOf(row)])),
+        lastId: rows[0]?.last_id ?? 0,
+      };
+    },
+    claim: outboxClaims(writer, options),
     sent: (key) => sentUnder(database, key),
     async unsent(key) {
       const rows = await database.selectFrom("outbox").select("dropped").where("key", "=", key).execute();
@@ -129,12 +137,6 @@ function firstOfEachChannel(now: number, perChannel: number, leftOut: readonly s
     ) lines JOIN outbox ON outbox.channel = lines.channel AND outbox.position <= COALESCE(lines.last, ${Number.MAX_SAFE_INTEGER})
     WHERE outbox.dropped IS NULL AND outbox.due_at <= ${now}
     ORDER BY outbox.position`;
-}
-
-/** To a power of two, so that few statements are planned. */
-function padded(values: readonly string[]): readonly string[] {
-  const length = 2 ** Math.ceil(Math.log2(values.length));
-  return Array.from({ length }, (_, index) => values[index] ?? values[0] ?? "");
 }
 
 function outboxRowOf(row: OutboxTableRow): OutboxRow {

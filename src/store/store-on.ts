@@ -24,6 +24,7 @@ import { leftoverReads, pruneLeftovers } from "./leftovers.ts";
 import { insertLink, linkReads, readLink, replaceLink } from "./links.ts";
 import { freeLocks, takeLocks } from "./locks.ts";
 import { forgetCards, outboxOn, putMessages, sentUnder } from "./outbox.ts";
+import type { OutboxOptions } from "./outbox-marks.ts";
 import { pruneRequest } from "./pruned-requests.ts";
 import { beginPruning, endPruning, pruningReads } from "./prunings.ts";
 import { refreshTokensIn } from "./refresh-tokens.ts";
@@ -41,6 +42,7 @@ interface Wrote {
   readonly outbox: number;
   /** The jobs that were put, so that they can be started or queued without reading them again. */
   readonly put: readonly Job[];
+  readonly messages: readonly OutboxMessage[];
 }
 
 export interface StoreOptions {
@@ -67,6 +69,7 @@ export interface Backend {
   readonly sealer: Encryptor;
   /** No other process can have it open. */
   readonly exclusive: boolean;
+  readonly together?: OutboxOptions["together"];
   /** See `Store.overwrite`. */
   overwrite(): Promise<void>;
   /** Called after pending transactions have ended. */
@@ -86,25 +89,27 @@ interface TxContext extends Encryptor {
 export function storeOn(backend: Backend, options: StoreOptions): Store {
   const { writer, database, sealer, exclusive } = backend;
   const holder = Buffer.from(sealer.random(9)).toString("base64url");
+  const { together = (writes) => writes } = backend;
+  const outbox = { holder, exclusive, together, now: () => options.clock.now() };
   const delegations = cachedDelegations(database);
   return {
     exclusive,
     async transact(work) {
       const put: Job[] = [];
+      const messages: OutboxMessage[] = [];
       let wrote: Transaction["wrote"] = { audit: 0, jobs: 0, outbox: 0, delegations: 0 };
       const value = await writer
         .transact(async (transaction) => {
           wrote = transaction.wrote;
-          const messages: OutboxMessage[] = [];
           const value = await work(txOn(transaction, options, { ...sealer, holder, put, messages }));
-          putMessages(transaction, messages, options.clock.now());
+          putMessages(transaction, messages, outbox);
           return value;
         })
         // Also after a failed transaction: its commit may have been in progress when it was abandoned.
         .finally(() => {
           if (wrote.delegations > 0) delegations.forget();
         });
-      if (wrote.audit + wrote.jobs + wrote.outbox > 0) options.committed?.({ ...wrote, put });
+      if (wrote.audit + wrote.jobs + wrote.outbox > 0) options.committed?.({ ...wrote, put, messages });
       return value;
     },
     requests: requestReads(database, sealer.key),
@@ -112,7 +117,7 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
     prunings: pruningReads(database),
     leftovers: leftoverReads(database),
     overwrite: () => backend.overwrite(),
-    outbox: outboxOn(database, writer, { holder, exclusive, now: () => options.clock.now() }),
+    outbox: outboxOn(database, writer, outbox),
     jobs: jobReads(database),
     settings: { get: (name) => readSetting(database, name) },
     grants: grantReads(database),

@@ -25,7 +25,10 @@ export function memoryOutbox(): MemoryOutbox {
   return {
     put: (message, now) => {
       last += 1;
-      rows.set(last, { ...message, id: last, createdAt: now, attempts: 0, dueAt: now, doubtUntil: 0 });
+      const older = [...rows.values()].find(({ living, key }) => living && message.living && key === message.key);
+      if (older !== undefined) rows.delete(older.id);
+      const { createdAt = now, doubtUntil = 0 } = older ?? {};
+      rows.set(last, { ...message, id: last, createdAt, attempts: 0, dueAt: now, doubtUntil });
       return last;
     },
     restore: (row) => {
@@ -49,6 +52,13 @@ export function memoryOutbox(): MemoryOutbox {
       const first = [...lines.values()].flatMap((line) => line.filter((row) => row.dueAt <= now).slice(0, perChannel));
       return first.sort((one, other) => one.id - other.id);
     },
+    after: async (id, limit) => ({
+      rows: [...rows.values()]
+        .filter((row) => row.id > id)
+        .toSorted((one, other) => one.id - other.id)
+        .slice(0, limit),
+      lastId: last,
+    }),
     sent: async (key) => sent.get(key) ?? null,
     unsent: async (key) => {
       if ([...rows.values()].some((row) => row.key === key)) return "waiting";

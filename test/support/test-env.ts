@@ -55,7 +55,7 @@ export interface BotEnv {
       BotOptions,
       "clock" | "over" | "clusterNamesOf" | "accessTargets" | "openProviders" | "knownOf" | "postsWelcome"
     > &
-      Partial<Pick<BotOptions, "config" | "secrets" | "log" | "pace">>,
+      Partial<Pick<BotOptions, "config" | "secrets" | "log" | "pace" | "joins">>,
   ): Promise<Bot>;
   stopBot(): Promise<void>;
   /** The card of the newest request that says so, in the approvals channel. */
@@ -151,6 +151,8 @@ export async function startBotEnv(t: Teardown, options: BotEnvOptions): Promise<
           identity: options.identitySecrets ?? identitySecrets,
           databaseUrl: options.databaseUrl ?? null,
         },
+        // A test that leaves out Slack's rate limits waits for nothing else either, unless it asks to.
+        joins: more.pace === undefined,
         ...more,
       });
       await slack.waitForConnections(1);

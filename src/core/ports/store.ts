@@ -332,6 +332,8 @@ export interface OutboxReads {
    * one at a time per channel, and can leave out channels that are not ready.
    */
   due(now: number, perChannel: number, leftOut?: readonly string[]): Promise<readonly OutboxRow[]>;
+  /** The waiting rows above this id, due or not, in the order of their commits. `lastId` is the last id given out. */
+  after(id: number, limit: number): Promise<{ readonly rows: readonly OutboxRow[]; readonly lastId: number }>;
   sent(key: string): Promise<SentMessage | null>;
   /** Of a message that was not sent; null where there is no row of that key. */
   unsent(key: string): Promise<"waiting" | "dropped" | null>;

@@ -23,6 +23,8 @@ export interface OutboxMessage {
   readonly request: RequestId | null;
   /** `audit` lines may be batched into one message if they arrive faster than the channel's rate limit. */
   readonly lane: "answer" | "card" | "story" | "audit";
+  /** An update or an audit line that nobody waits for. It is held briefly, to be sent with what follows. */
+  readonly routine?: boolean;
   /** If it can't be posted, those who approved its request get it too, besides the requester. */
   readonly notifyApprovers?: true;
 }

@@ -38,7 +38,9 @@ export function guardedStore(store: Store): Store {
   return { ...store, transact: (work) => store.transact((tx) => work(guarded(tx))) };
 }
 
-async function put(tx: Tx, one: OutboxMessage, id: RequestId): Promise<void> {
+async function put(tx: Tx, given: OutboxMessage, id: RequestId): Promise<void> {
+  // Its incident may become private at any time, and what is held then would still be posted in public.
+  const { routine: _, ...one } = given;
   const of = (await tx.incidents.ofPrivate([id])).get(id);
   if (of === undefined) return tx.outbox.put(one);
   const incident = await tx.incidents.get(of);

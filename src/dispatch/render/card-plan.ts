@@ -6,6 +6,7 @@ import { commitSummary } from "../../changes/commit.ts";
 import { moreInDiff, operationLabelOf, operationLine, valueText } from "../../changes/format.ts";
 import { groupedParts } from "../../changes/render/grouped-changes.ts";
 import { accessParts, highlightParts, linesParts, riskParts } from "../../changes/render/request.ts";
+import { isSmallPlan } from "../../changes/render/small-plan.ts";
 import { changeView } from "../../changes/view.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Piece } from "../../core/messages/message.ts";
@@ -42,6 +43,17 @@ export function cardChangeParts(plan: Plan): readonly Piece[] {
     // Of a setting they say when it takes effect; what they say of objects stands in the form.
     ...(objects.length > 0 ? [] : plan.notes.map((note) => ({ kind: "small", text: sentence(note) }) as const)),
   ];
+}
+
+/** Whether the card has a line for every changed field, with both values whole. */
+export function isWholeOnCard(plan: Plan): boolean {
+  return (
+    isSmallPlan(plan) &&
+    objectChanges(plan.changes).every((change) => {
+      const { before, after } = sidesOf(change);
+      return !fieldDifferences(before, after).some(({ path }) => bookkeeping.test(path));
+    })
+  );
 }
 
 /** The diff shows only the first step, but the approval covers all of them. */

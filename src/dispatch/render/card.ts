@@ -40,7 +40,7 @@ import { sentence as commands } from "../../core/verbs/command-text.ts";
 import { undoButtons, verdictParts } from "./after-change.ts";
 import { stopButton } from "./canary-button.ts";
 import { incidentParts } from "./card-incident.ts";
-import { cardChangeParts, foldedRiskParts, sortRisks } from "./card-plan.ts";
+import { cardChangeParts, foldedRiskParts, isWholeOnCard, sortRisks } from "./card-plan.ts";
 import { commitStepParts } from "./commit-steps.ts";
 import { contextOnCard, lookupParts, whyParts } from "./context.ts";
 import { drainStepParts } from "./drain-steps.ts";
@@ -56,7 +56,6 @@ export interface CardFacts {
   readonly isMatched: IsMatched;
 }
 
-/** Attached to the first posting only: the whole diff. */
 export function requestCard(facts: CardFacts): Message {
   const { request } = facts;
   const { plan, undoes } = request;
@@ -71,12 +70,15 @@ export function requestCard(facts: CardFacts): Message {
     ...buttonParts(facts),
     { kind: "small", text: [...deadline, deadline.length === 0 ? "" : " · ", code(request.id)] },
   ];
-  // The diff of an automatic undo is that of its change, reversed.
-  const attachments =
-    (request.state === "planned" || request.state === "approved") && request.diffInForm !== true && undoes === undefined
-      ? diffAttachment(plan, `${request.id}-v${request.version}`)
-      : [];
+  const attachments = needsDiff(request) ? diffAttachment(plan, `${request.id}-v${request.version}`) : [];
   return message(noticeOf(request), parts, attachments);
+}
+
+/** The whole diff is attached when a card is first posted, unless the card shows all of it. */
+function needsDiff({ state, postedAt, moves, diffInForm, undoes, plan }: Request): boolean {
+  const isFirst = state === "planned" || (state === "approved" && (postedAt === null || moves !== undefined));
+  // The diff of an automatic undo is that of its change, reversed.
+  return isFirst && diffInForm !== true && undoes === undefined && !isWholeOnCard(plan);
 }
 
 /** While it waits, the approver reads who, why and what first, and who is waited for beside the buttons. */

@@ -152,7 +152,6 @@ export async function createRequest(
   }
   if ("kind" in stored) return stored;
   context.addRestLater();
-  await refreshCard(deps, stored, null);
   deps.nudge();
   return stored;
 }

@@ -52,7 +52,7 @@ export function messagesOf(
       ];
     }
     case "card":
-      return [cardOf(deps, request, { halted }), ...(isOver(request) ? resultOf(deps, request) : [])];
+      return [stepCardOf(deps, request, { halted }), ...(isOver(request) ? resultOf(deps, request) : [])];
     default:
       return [];
   }
@@ -77,6 +77,16 @@ export function cardOf(
   const facts = { request, standing, progress, undoCommand: undoCommandOf(deps, request) };
   const isMatched: IsMatched = (risk) => matchedRisks(deps.policy(), request)(risk);
   return card(request, requestCard({ ...facts, isMatched }));
+}
+
+/**
+ * The card after a step of its request. It is held for the next step, unless people wait for it: the complete card that
+ * they can first vote on, break-glass, a halt, and the end.
+ */
+export function stepCardOf(deps: CardDeps, request: Request, state: CardState): OutboxMessage {
+  const opensVote = request.state === "pending" && request.votes.length === 0 && state.missing !== undefined;
+  const isAwaited = opensVote || request.brokenGlass !== undefined || state.halted !== null || isOver(request);
+  return { ...cardOf(deps, request, state), routine: !isAwaited };
 }
 
 /** The card that was voted on says that it no longer counts, and keeps what it showed. */

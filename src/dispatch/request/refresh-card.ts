@@ -5,7 +5,7 @@ import type { Request } from "../../core/records/request.ts";
 import { isApprovedWithRun } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { cardStatus } from "./card-status.ts";
-import { type CardDeps, cardOf } from "./messages.ts";
+import { type CardDeps, stepCardOf } from "./messages.ts";
 import { haltFor } from "./on-hold.ts";
 
 export type RefreshCardDeps = Pick<Deps, "store" | "people" | "policy" | "onCall" | "clock"> & CardDeps;
@@ -21,6 +21,6 @@ export async function refreshCard(deps: RefreshCardDeps, request: Request, progr
     const isCurrent = progress === null ? now.revision === request.revision : now.state === request.state;
     if (!isCurrent) return;
     const halted = await haltFor(tx, now.requester);
-    await tx.outbox.put(cardOf(deps, now, { halted, progress, missing }));
+    await tx.outbox.put(stepCardOf(deps, now, { halted, progress, missing }));
   });
 }

@@ -50,6 +50,7 @@ export async function storeRun(deps: Storing, tx: Tx, next: Run): Promise<boolea
     message: runMessage(next),
     request: next.request,
     lane: "card",
+    routine: next.state === "running" && next.turn.confirmedBy !== null && !needsTakeover(next),
   });
   // An edit of a message notifies nobody.
   if (next.turn.confirmedBy === null && before?.turn.confirmedBy !== null)

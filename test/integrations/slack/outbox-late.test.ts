@@ -5,7 +5,6 @@ import { startLocalSlack } from "../../../demo/slack/start.ts";
 import { message } from "../../../src/core/messages/message.ts";
 import type { OutboxReads } from "../../../src/core/ports/store.ts";
 import { openSlackSession, type SlackSession } from "../../../src/integrations/slack/connect.ts";
-import { makePace } from "../../../src/integrations/slack/outbox/pace.ts";
 import { makeSender } from "../../../src/integrations/slack/outbox/sender.ts";
 import { manualClock, temporaryStore } from "../../store/samples.ts";
 import { recordingLog, settingsFor } from "../../support/slack-harness.ts";
@@ -37,7 +36,7 @@ async function bench(t: TestContext) {
     ...store.outbox,
     markLater: (...of) => (isDead ? Promise.reject(new Error("killed")) : store.outbox.markLater(...of)),
   };
-  const senderSince = (since: number) => makeSender(through, marks, { heldSince: () => since }, makePace());
+  const senderSince = (since: number) => makeSender(through, marks, { heldSince: () => since });
   let sender = senderSince(clock.now());
   const put = (text: string, key = "card:r-0000001") =>
     store.transact((tx) =>
@@ -144,7 +143,7 @@ test("whoever takes over what another one had in hand makes sure of it, since th
   const reached = await openSlackSession(settingsFor(slack, "socket"), { clock, log: recordingLog() });
   const marks = { ...store.outbox, claim: async () => "taken-over" as const };
   const since = clock.now();
-  const sender = makeSender(reached, marks, { heldSince: () => since }, makePace());
+  const sender = makeSender(reached, marks, { heldSince: () => since });
   await put("posted");
   await sender.round();
   assert.equal((await store.outbox.due(since + settledMs - 1, 10)).length, 0);
@@ -178,7 +177,7 @@ test("what another one has in hand takes nothing of the pace of the rest", async
   await put("theirs");
   let isTheirs = true;
   const marks = { ...store.outbox, claim: async () => (isTheirs ? ("refused" as const) : ("claimed" as const)) };
-  const sender = makeSender(reached, marks, { heldSince: () => clock.now() }, makePace());
+  const sender = makeSender(reached, marks, { heldSince: () => clock.now() });
   for (let turn = 0; turn < 20; turn += 1) assert.equal(await sender.round(), 0);
   isTheirs = false;
   assert.equal(await sender.round(), 1);

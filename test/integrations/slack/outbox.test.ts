@@ -425,12 +425,12 @@ describe("outbox", () => {
         await answered.promise;
       };
       let looked = 0;
-      const due: typeof store.due = (...of) => {
+      const after: typeof store.after = (...of) => {
         looked += 1;
-        return store.due(...of);
+        return store.after(...of);
       };
       const people = { ...reached, peopleFirst: { during() {}, turn } };
-      const outbox = startOutbox(people, { ...store, due }, sinceNow(reached.clock));
+      const outbox = startOutbox(people, { ...store, after }, sinceNow(reached.clock));
       try {
         assert.equal(await asked.promise, 250);
         await new Promise(setImmediate);

@@ -1,6 +1,7 @@
 // Picks the next messages to send from the due outbox rows, and merges audit lines and updates of one message.
 import type { Message, Part } from "../../../core/messages/message.ts";
 import type { OutboxRow } from "../../../core/records/outbox.ts";
+import { maxGathered } from "./hold.ts";
 
 /** One message to send: a row, and the other rows that are merged into it. */
 export interface OutgoingMessage {
@@ -8,19 +9,12 @@ export interface OutgoingMessage {
   readonly message: Message;
   /** Older versions of the same updatable (`living`) message, or the other audit lines. They count as sent with it. */
   readonly alsoSent: readonly number[];
+  /** The keys of the other audit lines, each of which may start a thread. */
+  readonly otherKeys?: readonly string[];
 }
 
-/** The most audit lines in one message, and roughly the most characters. */
-const maxGathered = 30;
+/** Roughly the most characters of audit lines in one message. */
 const gatherChars = 6_000;
-
-/** An audit line waits this long for related ones, which saves messages and database writes. */
-const gatherMs = 500;
-
-/** The earliest time at which it may be sent. */
-export function sendableAt({ row, alsoSent }: OutgoingMessage): number {
-  return row.lane === "audit" && alsoSent.length + 1 < maxGathered ? row.createdAt + gatherMs : row.createdAt;
-}
 
 /**
  * The key of the row's queue. Each queue is sent in order, one message at a time. Queues run in parallel, so a slow
@@ -32,15 +26,18 @@ export function queueKeyOf({ living, key, to }: Pick<OutboxRow, "living" | "key"
   return `thread ${to.channelId} ${"ts" in to.thread ? to.thread.ts : to.thread.key}`;
 }
 
-/** Pure. Takes the due rows, oldest first, and returns at most one message for each queue. */
-export function nextMessages(rows: readonly OutboxRow[]): readonly OutgoingMessage[] {
+/** Pure. Takes the due rows, oldest first, and returns at most one message for each queue that is ready. */
+export function nextMessages(
+  rows: readonly OutboxRow[],
+  isReady: (queue: readonly OutboxRow[], key: string) => boolean,
+): readonly OutgoingMessage[] {
   const lines = Map.groupBy(
     [...rows].sort((one, other) => one.id - other.id),
     queueKeyOf,
   );
-  return [...lines.values()].flatMap((line) => {
+  return [...lines].flatMap(([key, line]) => {
     const first = line[0];
-    return first === undefined ? [] : [sendingOf(first, line)];
+    return first === undefined || !isReady(line, key) ? [] : [sendingOf(first, line)];
   });
 }
 
@@ -70,5 +67,11 @@ function gathered(first: OutboxRow, list: readonly OutboxRow[]): OutgoingMessage
   if (lines.length < 2) return { row: first, message: first.message, alsoSent: [] };
   const parts: Part[] = lines.flatMap((row) => row.message.parts);
   const summary = `${lines.length} events: ${first.message.summary}`;
-  return { row: first, message: { summary, parts, attachments: [] }, alsoSent: lines.slice(1).map((row) => row.id) };
+  const others = lines.slice(1);
+  return {
+    row: first,
+    message: { summary, parts, attachments: [] },
+    alsoSent: others.map(({ id }) => id),
+    otherKeys: others.map(({ key }) => key),
+  };
 }

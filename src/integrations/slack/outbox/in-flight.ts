@@ -1,6 +1,7 @@
 // Tracks the outbox messages in flight and the paused channels, and decides which messages may start.
 import type { OutboxRow } from "../../../core/records/outbox.ts";
-import { nextMessages, type OutgoingMessage, queueKeyOf, sendableAt } from "./batch.ts";
+import { nextMessages, type OutgoingMessage, queueKeyOf } from "./batch.ts";
+import { type Holding, sendableAt } from "./hold.ts";
 
 /** More would only wait for the channel's rate limit. */
 const maxPerChannel = 8;
@@ -9,7 +10,7 @@ export class InFlight {
   readonly #underWay = new Map<string, OutboxRow>();
   readonly #resting = new Map<string, number>();
 
-  /** Pauses the channel until then. Its rows are not even read meanwhile. */
+  /** Pauses the channel until then. */
   rest(channelId: string, until: number): void {
     this.#resting.set(channelId, until);
   }
@@ -20,13 +21,17 @@ export class InFlight {
   }
 
   /** Returns the due messages that may start. `stands` says whether a key's message is already in Slack. */
-  free(rows: readonly OutboxRow[], now: number, stands: (key: string) => boolean): readonly OutgoingMessage[] {
+  free(
+    rows: readonly OutboxRow[],
+    now: number,
+    { stands, ...holding }: Holding & { readonly stands: (key: string) => boolean },
+  ): readonly OutgoingMessage[] {
     const coming = new Set([...rows, ...this.#underWay.values()].map(({ key }) => key));
     const room = new Map<string, number>();
     for (const { to } of this.#underWay.values()) room.set(to.channelId, this.#room(room, to.channelId) - 1);
-    return nextMessages(rows).filter((sending) => {
+    const ready = nextMessages(rows, (queue, key) => !this.#underWay.has(key) && sendableAt(queue, holding) <= now);
+    return ready.filter((sending) => {
       const { to } = sending.row;
-      if (this.#underWay.has(queueKeyOf(sending.row)) || sendableAt(sending) > now) return false;
       // The thread's first message is still to be sent. The reply is considered again after it.
       const starter = to.thread !== null && "key" in to.thread ? to.thread.key : null;
       if (starter !== null && coming.has(starter) && !stands(starter)) return false;

@@ -1,17 +1,24 @@
-// Runs the outbox loop: polls for due rows on a timer or a nudge, and hands them to the sender.
+// Runs the outbox loop: starts a round of the sender when it is told of a message that can't wait, and on a timer.
 
 import { within } from "../../../core/async/within.ts";
+import type { OutboxMessage } from "../../../core/records/outbox.ts";
 import type { SlackSession } from "../connect.ts";
-import { makePace, type Pace } from "./pace.ts";
-import { makeSender, type OutboxStore, type SenderLease } from "./sender.ts";
+import { makeSender, type OutboxStore, type SenderLease, type SenderOptions } from "./sender.ts";
 
 export interface Outbox {
-  /** Polls at once instead of at the next interval. Call it after a transaction that added rows. */
-  nudge(): void;
+  /** Call it with the messages that a committed transaction put. */
+  told(messages: readonly OutboxMessage[]): void;
+  /** Call it when the store has lost what it held. */
+  forget(): void;
   /** Count of waiting rows and the age of the oldest in ms; for `status` of the bot, metrics and doctor. */
   backlog(): Promise<{ readonly count: number; readonly oldestMs: number }>;
   /** Sends nothing more after what is under way; waits for that some seconds. Safe to call twice. */
   stop(): Promise<void>;
+}
+
+interface OutboxOptions extends SenderOptions {
+  /** No other process puts messages, so the store is asked only for those that the outbox is told of. */
+  readonly isAlone?: boolean;
 }
 
 const pollMs = 250;
@@ -25,13 +32,15 @@ export function startOutbox(
   slackSession: SlackSession,
   store: OutboxStore,
   lease: SenderLease,
-  pace: Pace = makePace(),
+  options: OutboxOptions = {},
 ): Outbox {
   const { clock, log, peopleFirst } = slackSession;
   const stopping = new AbortController();
-  const sender = makeSender(slackSession, store, lease, pace);
+  const sender = makeSender(slackSession, store, lease, options);
   const underWay = new Set<Promise<void>>();
   let nudged = new AbortController();
+  let news: "none" | "can-wait" | "urgent" = "none";
+  let polledAt = clock.now();
 
   // On a store error, the rows stay in the outbox.
   const onStoreError = (error: unknown): void =>
@@ -46,30 +55,50 @@ export function startOutbox(
     underWay.add(followed);
   }
 
+  /** Whether this round reads the new rows. What can wait is read once in each interval. */
+  function takeNews(hasWaited: boolean): boolean {
+    const isPoll = hasWaited || Math.abs(clock.now() - polledAt) >= pollMs;
+    if (!isPoll && news !== "urgent") return false;
+    const hasNews = news !== "none" || options.isAlone !== true;
+    [news, polledAt] = ["none", clock.now()];
+    return hasNews;
+  }
+
   async function run(): Promise<void> {
     while (!stopping.signal.aborted) {
       await peopleFirst.turn(yieldsMs, stopping.signal);
-      // Rows that are added during the read cause another poll right after it.
+      const hasNews = takeNews(!nudged.signal.aborted);
+      // Rows that are added during the read cause another round right after it.
       nudged = new AbortController();
       try {
-        if (lease.heldSince() !== null) for (const sending of await sender.begin()) track(sending);
+        if (lease.heldSince() === null) sender.forget();
+        else for (const sending of await sender.begin(hasNews)) track(sending);
       } catch (error) {
         onStoreError(error);
       }
-      await clock.wait(pollMs, AbortSignal.any([stopping.signal, nudged.signal]));
+      const sincePoll = clock.now() - polledAt;
+      const leftMs = sincePoll > 0 && sincePoll < pollMs ? pollMs - sincePoll : pollMs;
+      if (!stopping.signal.aborted) await clock.wait(leftMs, nudged.signal);
     }
     await Promise.all(underWay);
   }
 
   const running = run();
   return {
-    nudge: () => nudged.abort(isNudge),
+    told: (messages) => {
+      // Audit lines wait for longer than one interval anyway.
+      if (messages.some(({ routine, lane }) => routine !== true && lane !== "audit")) news = "urgent";
+      else if (messages.length > 0 && news === "none") news = "can-wait";
+      if (news === "urgent") nudged.abort(isNudge);
+    },
+    forget: sender.forget,
     backlog: async () => {
       const { count, oldestCreatedAt } = await store.backlog();
       return { count, oldestMs: oldestCreatedAt === null ? 0 : Math.max(0, clock.now() - oldestCreatedAt) };
     },
     stop: async () => {
       stopping.abort();
+      nudged.abort(isNudge);
       await within(clock, 10_000, running, () => undefined);
     },
   };

@@ -2,7 +2,6 @@
 
 import { textAt } from "../../../core/json/json.ts";
 import type { Message } from "../../../core/messages/message.ts";
-import type { OutboxReads } from "../../../core/ports/store.ts";
 import type { OutboxListener, SentMessage } from "../../../core/records/outbox.ts";
 import { commandPrefix, messageAs } from "../command-prefix.ts";
 import type { SlackSession } from "../connect.ts";
@@ -18,22 +17,24 @@ import { shareMissing } from "./share-files.ts";
 
 export interface SendContext extends Pick<OutboxListener, "fileRefused"> {
   readonly reached: SlackSession;
-  /** Looks up the Slack location of the message with this key. */
-  readonly sent: OutboxReads["sent"];
+}
+
+interface Attempt {
+  readonly threadTs: string | null;
+  /** Where an updatable message stands; null if it is not known to be posted. */
+  readonly before: SentMessage | null;
+  readonly mayHaveArrived: boolean;
+  readonly goesUntil: number;
 }
 
 /** Throws Slack's errors; doing it again with `mayHaveArrived` finds what the first try posted. */
-export async function send(
-  context: SendContext,
-  sending: OutgoingMessage,
-  how: { readonly threadTs: string | null; readonly mayHaveArrived: boolean; readonly goesUntil: number },
-): Promise<SentMessage> {
+export async function send(context: SendContext, sending: OutgoingMessage, how: Attempt): Promise<SentMessage> {
   const { row } = sending;
   const channelId = await channelOf(context, row.to.channelId);
   const start = commandPrefix(context.reached.settings.command, how.threadTs);
   const fitted = fitForSending(messageAs(sending.message, start), row.to.ephemeralTo === undefined);
   if (row.to.ephemeralTo !== undefined) return sendEphemeral(context, sending, fitted, how.threadTs);
-  const before = row.living ? await context.sent(row.key) : null;
+  const { before } = how;
   const spot = { channelId, threadTs: how.threadTs };
   const ts =
     (before === null ? null : await update(context, sending, fitted, before)) ??
@@ -46,8 +47,13 @@ export async function send(
   const plots = fitted.attachments.filter(({ picture }) => picture !== undefined);
   const beside = !row.living && plots.length === 1 ? plots : [];
   const below = fitted.attachments.filter((file) => !beside.includes(file));
-  await shareMissing(context, row, { files: beside, place: { ...spot, after: ts } });
-  await shareMissing(context, row, { files: below, place: { channelId, threadTs: how.threadTs ?? ts, after: ts } });
+  const isFirstTry = before === null && !how.mayHaveArrived && how.threadTs === null;
+  await shareMissing(context, row, { files: beside, isFirstTry, place: { ...spot, after: ts } });
+  await shareMissing(context, row, {
+    files: below,
+    isFirstTry,
+    place: { channelId, threadTs: how.threadTs ?? ts, after: ts },
+  });
   return { key: row.key, channelId, ts, sentAt: before?.sentAt ?? context.reached.clock.now() };
 }
 

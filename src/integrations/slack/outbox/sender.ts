@@ -2,8 +2,7 @@
 
 import { within } from "../../../core/async/within.ts";
 import type { OutboxReads } from "../../../core/ports/store.ts";
-import type { OutboxListener, OutboxRow } from "../../../core/records/outbox.ts";
-import { hourMs } from "../../../core/time/duration.ts";
+import type { OutboxListener, OutboxRow, SentMessage } from "../../../core/records/outbox.ts";
 import type { SlackSession } from "../connect.ts";
 import { type Failure, failureOf, failureText, isOutage } from "../failure.ts";
 import { afterFailure, resendAfterMs } from "./after-failure.ts";
@@ -11,10 +10,10 @@ import type { OutgoingMessage } from "./batch.ts";
 import { InFlight } from "./in-flight.ts";
 import { makePace, type Pace, type PaceKey } from "./pace.ts";
 import { MessageOverLimit, send } from "./send.ts";
-import { makeSentCache, type SentCache } from "./sent-cache.ts";
+import { makeSentCache } from "./sent-cache.ts";
+import { threadOf } from "./thread.ts";
+import { WaitingRows } from "./waiting-rows.ts";
 
-/** As many as are gathered into one message, and some more. */
-const rowsOfChannel = 40;
 const sendMs = 15_000;
 /**
  * A call that began within `sendMs` has ended by then. The rows of a killed replica wait this long; a single process
@@ -30,46 +29,60 @@ const settleMs = 120_000;
 /** A failure that concerns one message holds up its channel for at most this long. */
 const maxHoldMs = 2_000;
 
-/** A reply waits this long for a first message of which nothing is known. */
-const threadWaitMs = hourMs;
-
 /** The lease that makes this process the one that sends. */
 export interface SenderLease {
   /** Since when the lease has been held without a gap; null while another process may be sending. */
   heldSince(): number | null;
 }
 
-export type OutboxStore = OutboxReads & OutboxListener;
+export interface OutboxStore extends OutboxReads, OutboxListener {
+  /** Whether it waited for so long that it must not be sent any more. */
+  isOutdated?(row: OutboxRow): Promise<boolean>;
+}
+
+export interface SenderOptions {
+  readonly pace?: Pace | undefined;
+  /** Whether routine messages are held for what follows them. */
+  readonly joins?: boolean | undefined;
+}
 
 export interface Sender {
   /** Starts one message for each idle queue. Each promise resolves to whether its message was sent. */
-  begin(): Promise<readonly Promise<boolean>[]>;
+  begin(hasNews: boolean): Promise<readonly Promise<boolean>[]>;
   /** Like `begin`, but waits, and returns how many were sent. */
   round(): Promise<number>;
+  /** Makes the next round read all waiting rows. */
+  forget(): void;
 }
 
 export function makeSender(
   slackSession: SlackSession,
   store: OutboxStore,
   lease: SenderLease,
-  pace: Pace = makePace(),
+  { pace = makePace(), joins = true }: SenderOptions = {},
 ): Sender {
   const { clock } = slackSession;
   const uncertain = new Set<string>();
   const refusals = new Map<string, number>();
   const known = makeSentCache((key) => store.sent(key));
-  const context = { reached: slackSession, sent: known.sent, fileRefused: store.fileRefused };
+  const context = { reached: slackSession, fileRefused: store.fileRefused };
   let knownSince: number | null = null;
   const traffic = new InFlight();
+  const waiting = new WaitingRows(store);
 
   async function one(sending: OutgoingMessage): Promise<boolean> {
     const { row } = sending;
-    const threadTs = await threadOf({ known, store }, row, clock.now());
-    if (threadTs === undefined) {
-      await store.markLater(row, { dueAt: clock.now() + 2_000 });
+    if (await store.isOutdated?.(row)) {
+      await changing(store.markDropped(row.id, "request_expired"));
       return false;
     }
-    const key = await paceKey(known, row);
+    const threadTs = await threadOf({ known, store }, row, clock.now());
+    if (threadTs === undefined) {
+      await changing(store.markLater(row, { dueAt: clock.now() + 2_000 }));
+      return false;
+    }
+    const before = row.living ? await known.sent(row.key) : null;
+    const key = paceKey(row, before);
     const waits = pace.take(key, clock.now());
     if (waits > 0) {
       traffic.rest(row.to.channelId, clock.now() + waits);
@@ -80,26 +93,36 @@ export function makeSender(
     const claim = since === null ? "refused" : await store.claim([row.id, ...sending.alsoSent], clock.now() + claimMs);
     if (since === null || claim === "refused") {
       pace.giveBack(key);
+      waiting.refused(row.id);
       return false;
     }
     const mayStillArrive = uncertain.has(nameOf(row)) || row.createdAt < since || claim === "taken-over";
     const mayHaveArrived = mayStillArrive || row.attempts > 0 || row.doubtUntil > 0;
     try {
       const goesUntil = clock.now() + sendMs;
-      const work = send(context, sending, { threadTs, mayHaveArrived, goesUntil });
+      const work = send(context, sending, { threadTs, before, mayHaveArrived, goesUntil });
       const sent = await within(clock, sendMs, work, () => null);
       if (sent === null) throw new Error("sending took too long");
       const again = row.living ? Math.max(row.doubtUntil, mayStillArrive ? clock.now() + settleMs : 0) : 0;
       const stands = again <= clock.now() ? {} : { again: { row: row.id, at: again } };
-      const isNew = (await known.sent(row.key))?.ts !== sent.ts;
-      await store.markSent([...sending.alsoSent, row.id], sent, { living: row.living, isNew, ...stands });
-      known.learn(sent);
+      const ids = [...sending.alsoSent, row.id];
+      await store.markSent(ids, sent, { living: row.living, isNew: before?.ts !== sent.ts, ...stands });
+      if ("again" in stands) waiting.forget();
+      else waiting.sent(ids, row.key);
+      // Nothing updates a reply or threads under it.
+      if (row.living || row.to.thread === null)
+        for (const key of [row.key, ...(sending.otherKeys ?? [])]) known.learn({ ...sent, key }, clock.now());
       forget(row);
       return true;
     } catch (error) {
-      await failed(sending, error, key);
+      await changing(failed(sending, error, key));
       return false;
     }
+  }
+
+  /** Also if the work fails, it may have changed rows in the store. */
+  function changing(work: Promise<void>): Promise<void> {
+    return work.finally(() => waiting.forget());
   }
 
   async function failed(sending: OutgoingMessage, error: unknown, key: PaceKey): Promise<void> {
@@ -139,17 +162,23 @@ export function makeSender(
     refusals.delete(nameOf(row));
   }
 
-  async function begin(): Promise<readonly Promise<boolean>[]> {
-    if (lease.heldSince() !== knownSince) known.forget();
+  async function begin(hasNews: boolean): Promise<readonly Promise<boolean>[]> {
+    if (lease.heldSince() !== knownSince) {
+      known.forget();
+      waiting.forget();
+    }
     knownSince = lease.heldSince();
     const now = clock.now();
-    const rows = await store.due(now, rowsOfChannel, traffic.resting(now));
-    return traffic.free(rows, now, (key) => known.has(key)).map((sending) => traffic.follow(sending.row, one(sending)));
+    const rows = await waiting.due(now, traffic.resting(now), hasNews);
+    // Where only the first rows are read, held ones would hide an urgent one behind them.
+    const holding = { joins: joins && waiting.isComplete, lastSentAt: known.lastSentAt, stands: known.has };
+    return traffic.free(rows, now, holding).map((sending) => traffic.follow(sending.row, one(sending)));
   }
 
   return {
     begin,
-    round: async () => (await Promise.all(await begin())).filter(Boolean).length,
+    round: async () => (await Promise.all(await begin(true))).filter(Boolean).length,
+    forget: () => waiting.forget(),
   };
 }
 
@@ -163,24 +192,6 @@ function isAboutAll(failure: Failure): boolean {
   return failure.kind === "rate-limited" || (failure.kind === "refused" && isOutage(failure));
 }
 
-/** The thread's ts; undefined while its first message may still come; null outside threads, and where that message never will. */
-async function threadOf(
-  { known, store }: { readonly known: SentCache; readonly store: OutboxReads },
-  row: OutboxRow,
-  now: number,
-): Promise<string | null | undefined> {
-  const { thread } = row.to;
-  if (thread === null) return null;
-  if ("ts" in thread) return thread.ts;
-  const sent = await known.sent(thread.key);
-  if (sent !== null) return sent.ts;
-  const first = await store.unsent(thread.key);
-  if (first === "waiting" || (first === null && now - row.createdAt <= threadWaitMs)) return undefined;
-  // It may have been sent between the two reads.
-  return (await known.sent(thread.key))?.ts ?? null;
-}
-
-async function paceKey(known: SentCache, row: OutboxRow): Promise<PaceKey> {
-  if (row.living && row.to.ephemeralTo === undefined && (await known.sent(row.key)) !== null) return "update";
-  return `post:${row.to.channelId}`;
+function paceKey({ to }: OutboxRow, before: SentMessage | null): PaceKey {
+  return before !== null && to.ephemeralTo === undefined ? "update" : `post:${to.channelId}`;
 }

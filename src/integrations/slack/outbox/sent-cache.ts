@@ -8,26 +8,29 @@ export interface SentCache {
   sent(key: string): Promise<SentMessage | null>;
   /** Whether the cache knows that it was sent. */
   has(key: string): boolean;
-  learn(sent: SentMessage): void;
+  /** When this process last sent it; null if it has not, or too long ago. */
+  lastSentAt(key: string): number | null;
+  learn(sent: SentMessage, now: number): void;
   /** Clears the cache, because another process may have sent messages. */
   forget(): void;
 }
 
 export function makeSentCache(read: (key: string) => Promise<SentMessage | null>): SentCache {
-  const known = new Map<string, SentMessage>();
-  const learn = (sent: SentMessage): void => {
+  const known = new Map<string, { readonly sent: SentMessage; readonly at: number | null }>();
+  const learn = (sent: SentMessage, at: number | null): void => {
     known.delete(sent.key);
     // The longest untouched goes first.
     if (known.size >= maxKeys) known.delete(known.keys().next().value ?? sent.key);
-    known.set(sent.key, sent);
+    known.set(sent.key, { sent, at });
   };
   return {
     learn,
     has: (key) => known.has(key),
+    lastSentAt: (key) => known.get(key)?.at ?? null,
     forget: () => known.clear(),
     async sent(key) {
-      const found = known.get(key) ?? (await read(key));
-      if (found !== null) learn(found);
+      const found = known.get(key)?.sent ?? (await read(key));
+      if (found !== null) learn(found, known.get(key)?.at ?? null);
       return found;
     },
   };

@@ -13,6 +13,13 @@ import type { PostLocation } from "./find-posted.ts";
 /** `after`: the message that the files belong to. */
 type FilesAt = PostLocation & { readonly after?: string };
 
+interface Sharing {
+  readonly files: readonly Attachment[];
+  readonly place: FilesAt;
+  /** Their message was posted just now, so none of them can be there. */
+  readonly isFirstTry?: boolean;
+}
+
 /** Slack has just taken the message. If uploads alone fail this often, something blocks them, such as a proxy. */
 const maxAttempts = 7;
 /** The last attempt must end before the sending is given up, or a hanging upload would be retried for ever. */
@@ -22,13 +29,13 @@ const lastAttemptMs = 10_000;
 export async function shareMissing(
   { reached, fileRefused }: { readonly reached: SlackSession } & Pick<OutboxListener, "fileRefused">,
   row: OutboxRow,
-  { files, place }: { readonly files: readonly Attachment[]; readonly place: FilesAt },
+  { files, place, isFirstTry = false }: Sharing,
 ): Promise<void> {
   const { clients, settings, clock, log } = reached;
   const isLast = row.attempts >= maxAttempts;
   let there: Promise<ReadonlySet<string>> | undefined;
   const share = async (file: Attachment): Promise<null> => {
-    there ??= filesIn(reached, place);
+    there ??= isFirstTry ? Promise.resolve(new Set()) : filesIn(reached, place);
     if (!(await there).has(file.name))
       await shareFile(clients.outbox, await uploadOf({ draw: settings.draw, log }, file), place);
     return null;

@@ -1,0 +1,28 @@
+// Says how long the rows of one queue wait for what follows them, which saves calls to Slack.
+import type { OutboxRow } from "../../../core/records/outbox.ts";
+
+/** The most audit lines in one message. */
+export const maxGathered = 30;
+/** Any audit line waits this long for related ones. */
+const gatherMs = 500;
+const routineLinesMs = 5_000;
+const routineUpdateMs = 1_000;
+
+export interface Holding {
+  /** Whether routine messages wait. */
+  readonly joins: boolean;
+  /** When this process last sent the message with this key; null if it has not. */
+  readonly lastSentAt: (key: string) => number | null;
+}
+
+/** The earliest time at which a queue, oldest row first, is sent. One row that is not routine takes the others along. */
+export function sendableAt(queue: readonly OutboxRow[], { joins, lastSentAt }: Holding): number {
+  const [first] = queue;
+  if (first === undefined) return 0;
+  const isHeld = joins && queue.every(({ routine }) => routine === true);
+  if (first.lane === "audit" && queue.length < maxGathered)
+    return first.createdAt + (isHeld ? routineLinesMs : gatherMs);
+  // A first post is never held. A row keeps the age of the form that it replaced, even if that one was sent.
+  const sentAt = isHeld && first.living ? lastSentAt(first.key) : null;
+  return sentAt === null ? first.createdAt : Math.max(first.createdAt, sentAt) + routineUpdateMs;
+}

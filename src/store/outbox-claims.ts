@@ -1,0 +1,72 @@
+// Claims outbox rows for the process that sends them. Claims that wait for the same transaction share one statement.
+
+import { sql } from "kysely";
+import type { OutboxClaim, OutboxReads } from "../core/ports/store.ts";
+import type { Transaction, Writes } from "./backend.ts";
+import { padded, statementOf } from "./dialect.ts";
+import type { OutboxOptions } from "./outbox-marks.ts";
+
+interface Wanted {
+  readonly ids: readonly number[];
+  readonly until: number;
+}
+
+export function outboxClaims(writer: Writes, options: OutboxOptions): OutboxReads["claim"] {
+  let open: { readonly wanted: Wanted[]; readonly answers: Promise<readonly OutboxClaim[]> } | null = null;
+  const begin = (): NonNullable<typeof open> => {
+    const wanted: Wanted[] = [];
+    const close = (): void => {
+      if (open?.wanted === wanted) open = null;
+    };
+    const claimAll = async (transaction: Transaction): Promise<readonly OutboxClaim[]> => {
+      close();
+      if (await claimUnclaimed(transaction, wanted, options.holder)) return wanted.map(() => "claimed");
+      const answers: OutboxClaim[] = [];
+      for (const one of wanted) answers.push(await claimRows(transaction, one, options));
+      return answers;
+    };
+    // After `open` is set, however soon the writer runs the work.
+    const answers = Promise.resolve().then(() => writer.transact(claimAll));
+    return { wanted, answers: answers.finally(close) };
+  };
+  return async (ids, until) => {
+    if (ids.length === 0) return "claimed";
+    open ??= begin();
+    const index = open.wanted.push({ ids: [...new Set(ids)], until }) - 1;
+    return (await open.answers)[index] ?? "refused";
+  };
+}
+
+/** The usual case: all rows are there, and no other process has claimed any. Otherwise this claims none. */
+async function claimUnclaimed({ database }: Transaction, wanted: readonly Wanted[], holder: string): Promise<boolean> {
+  const ids = [...new Set(wanted.flatMap((one) => one.ids))];
+  const list = sql.join(padded(ids));
+  const until = Math.max(...wanted.map((one) => one.until));
+  const { numAffectedRows } = await sql`
+    UPDATE outbox SET claimed_by = ${holder}, claimed_until = ${until} WHERE id IN (${list}) AND ${ids.length} = (
+      SELECT COUNT(*) FROM outbox WHERE id IN (${list}) AND dropped IS NULL AND (claimed_until = 0 OR claimed_by = ${holder})
+    )`.execute(database);
+  return Number(numAffectedRows) === ids.length;
+}
+
+/** One statement counts and one updates, under the write lock, so nothing comes in between. */
+async function claimRows(
+  transaction: Transaction,
+  { ids, until }: Wanted,
+  { holder, exclusive, now }: OutboxOptions,
+): Promise<OutboxClaim> {
+  const there = await transaction.database
+    .selectFrom("outbox")
+    .select(["claimed_by", "claimed_until"])
+    .where("id", "in", padded(ids))
+    .where("dropped", "is", null)
+    .execute();
+  const free = there.filter((row) => exclusive || row.claimed_until <= now() || row.claimed_by === holder);
+  if (free.length !== ids.length) return "refused";
+  const take = transaction.database
+    .updateTable("outbox")
+    .set({ claimed_by: holder, claimed_until: until })
+    .where("id", "in", padded(ids));
+  transaction.later(statementOf(take.compile(), ids.length));
+  return free.some((row) => row.claimed_until > 0 && row.claimed_by !== holder) ? "taken-over" : "claimed";
+}
