@@ -57,10 +57,10 @@ const formOf = (user, says) =>
 
 test("where Slack refuses files, a card can be approved, and its form shows the diff", async (t) => {
   refuseFiles(t);
-  const card = await requestChange(testEnv, ana, "scale search 3");
+  const card = await requestChange(testEnv, ana, "restart search");
   assert.match(messageText(card), /Slack refused the file with the diff\. The approval form shows all of it/);
   await testEnv.press(ben, card, "open-approve");
-  assert.match(messageText(await formOf(ben, /\.diff/)), /-\s+replicas: 2\n\+\s+replicas: 3/);
+  assert.match(messageText(await formOf(ben, /\.diff/)), /\+\s+kubectl\.kubernetes\.io\/restartedAt/);
   await approve(testEnv, ben, card);
   await waitForCardText(testEnv, card, /is done and verified/);
 });
