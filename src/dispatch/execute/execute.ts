@@ -31,6 +31,7 @@ import { storeTemporaryChange } from "../temporary/record.ts";
 import { endIfAlreadyDone } from "./already-done.ts";
 import { applyChanges } from "./apply-changes.ts";
 import { actAs, type JobOutcome, leaseMs, planAgain } from "./context.ts";
+import { isStillPlanned, type JustPlanned, takeJustPlanned } from "./just-planned.ts";
 import { checkMayWrite } from "./may-write.ts";
 import type { MustLeave } from "./shutdown.ts";
 import { handOver, startVerification, supersedeWatchers, untilVerifying } from "./verify.ts";
@@ -40,6 +41,7 @@ const retryDelayMs = 3_000;
 
 export async function execute(executing: ExecutionDeps, id: RequestId, mustLeave: MustLeave): Promise<JobOutcome> {
   const { deps } = executing;
+  const justPlanned = takeJustPlanned(deps, id);
   const locked = await deps.store.transact((tx) => lockTargets(deps, tx, id));
   if (!("request" in locked)) return locked;
   const { request, waits } = locked;
@@ -47,7 +49,7 @@ export async function execute(executing: ExecutionDeps, id: RequestId, mustLeave
   refreshIdentities(deps, request);
   const acting = await actAs(executing, request);
   if (isRefusal(acting)) return giveUp(deps, request, acting);
-  const claimed = await replanAndClaim(acting, request);
+  const claimed = await replanAndClaim(acting, request, justPlanned);
   if (isRefusal(claimed)) return giveUp(deps, request, claimed);
   if (claimed === "replanned") {
     await freeUnlessClaimed(deps, id);
@@ -127,10 +129,14 @@ export async function interrupt(executing: ExecutionDeps, request: Request): Pro
  * Replans and decides again under the lock. Only an unchanged digest is claimed; another plan is put up for approval
  * again.
  */
-async function replanAndClaim(acting: ExecutionContext, request: Request): Promise<Request | "replanned" | Refusal> {
+async function replanAndClaim(
+  acting: ExecutionContext,
+  request: Request,
+  justPlanned: JustPlanned | undefined,
+): Promise<Request | "replanned" | Refusal> {
   const { deps, requester } = acting;
   if (isRefusal(requester)) return requester;
-  const fresh = await planAgain(acting, request);
+  const fresh = (await isStillPlanned(acting, request, justPlanned)) ? request.plan : await planAgain(acting, request);
   const ended = await endIfAlreadyDone(acting, request, fresh);
   if (ended !== null) return ended;
   if (isRefusal(fresh)) return fresh;

@@ -1,23 +1,21 @@
 // The job that advances a runbook run as far as it can. All its state is stored, so it may die at any await.
 
-import { stepTitle } from "../../changes/runbook.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
 import type { Run } from "../../core/records/run.ts";
 import { activeRunStates, isActive } from "../../core/records/run.ts";
 import { fill } from "../../core/runbooks/fill.ts";
-import { redact } from "../../core/secrets/secrets.ts";
 import { formatDuration, hourMs } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
-import { rememberIn } from "../checks/remember.ts";
 import { approvalOf } from "./approval-of.ts";
+import { endStep } from "./end-step.ts";
 import { checkStepGate, runConfirmStep, runMetricStep, runReadStep, runWaitStep } from "./passive-steps.ts";
 import { runApprovalStep, runChangeStep, runUndoStep } from "./request-step.ts";
-import { afterResult, movedTo } from "./state-machine.ts";
+import { movedTo } from "./state-machine.ts";
 import type { StepContext, StepMove } from "./step-context.ts";
 import { isCalledOff, stepFailed, valuesAt } from "./step-context.ts";
-import { inThreadOf, mainJob, recordOfRun, runOfJob, sharesTarget, storeRun } from "./store-run.ts";
-import { watchStepRequest } from "./watch-step.ts";
+import { mainJob, runOfJob, sharesTarget, storeRun } from "./store-run.ts";
+import { watchRequest, watchStepRequest } from "./watch-step.ts";
 
 /** The run's own job comes at least this often, whatever else wakes the run. */
 const pollIntervalMs = 30_000;
@@ -31,9 +29,10 @@ export async function advanceRun(
 ): Promise<undefined | { readonly againAt: number }> {
   const { deps } = handling;
   while (!signal.aborted) {
-    const run = await deps.store.runs.get(runOfJob(job));
-    if (run === null || !isActive(run)) return undefined;
-    const until = deps.checkChangesAllowed() === null ? await move(handling, run) : Infinity;
+    const found = await deps.store.runs.get(runOfJob(job));
+    if (found === null || !isActive(found)) return undefined;
+    const { run, until } =
+      deps.checkChangesAllowed() === null ? await move(handling, found) : { run: found, until: Infinity };
     deps.nudge();
     const now = deps.clock.now();
     if (until <= now) continue;
@@ -44,37 +43,46 @@ export async function advanceRun(
   return { againAt: deps.clock.now() };
 }
 
-/** Returns when there is more to do; 0 means at once. */
-async function move(handling: CommandDeps, run: Run): Promise<number> {
+interface Moved {
+  /** When there is more to do; 0 means at once. */
+  readonly until: number;
+  /** At the step that waits until then. */
+  readonly run: Run;
+}
+
+async function move(handling: CommandDeps, run: Run): Promise<Moved> {
   const { deps } = handling;
-  const { approved, procedure } = await approvalOf(deps.store, run.request);
+  const approval = await approvalOf(deps.store, run.request);
   const now = deps.clock.now();
-  if (run.state === "queued") return deps.store.transact((tx) => leaveQueue(deps, tx, { run, procedure, now }));
-  const { position, name, role } = run.turn;
-  const step = procedure.steps[position];
-  if (step === undefined) throw new Error(`run ${run.id} has no step ${position}`);
-  const moved = await runCurrentStep({ handling, approved, procedure, run, step, now });
-  if (moved.kind === "again") return 0;
-  if (moved.kind === "wait") {
-    const turn = { ...run.turn, needsTakeover: undefined, ...moved.turn };
-    const next = { ...run, turn, ...(moved.takeover === undefined ? {} : { takeover: moved.takeover }) };
-    const isSame = JSON.stringify(turn) === JSON.stringify(run.turn);
-    return isSame || (await deps.store.transact((tx) => storeRun(deps, tx, next))) ? moved.until : 0;
+  if (run.state === "queued")
+    return { run, until: await deps.store.transact((tx) => leaveQueue(deps, tx, { ...approval, run, now })) };
+  const at = atTurn({ handling, ...approval }, run);
+  return follow(at, await runCurrentStep(at));
+}
+
+function atTurn(
+  { handling, approved, procedure }: Pick<StepContext, "handling" | "approved" | "procedure">,
+  run: Run,
+): StepContext {
+  const step = procedure.steps[run.turn.position];
+  if (step === undefined) throw new Error(`run ${run.id} has no step ${run.turn.position}`);
+  return { handling, approved, procedure, run, step, now: handling.deps.clock.now() };
+}
+
+async function follow(at: StepContext, moved: StepMove): Promise<Moved> {
+  const { handling, run } = at;
+  const { deps } = handling;
+  if (moved.kind === "again") return { run, until: 0 };
+  if (moved.kind === "end") return follow(at, await endStep(at, moved));
+  if (moved.kind === "requested") {
+    // Nothing is read again: the request's end wakes the run, and so does whoever stops it.
+    const waiting = atTurn(at, moved.run);
+    return follow(waiting, await watchRequest(waiting, moved.request));
   }
-  const result = { ...moved.result, position, name, role, says: redact(moved.result.says) };
-  const details = { step: stepTitle(result), says: result.says, ...(result.request && { change: result.request }) };
-  await deps.store.transact(async (tx) => {
-    if ((await tx.runs.get(run.id))?.revision !== run.revision) return;
-    await recordOfRun(deps, tx, run, {
-      code: "run.step",
-      outcome: result.outcome === "done" ? "ok" : "failed",
-      details,
-    });
-    await tx.runs.addResult(run, result);
-    await storeRun(deps, tx, afterResult(procedure, run, result, deps.clock.now()));
-    if (moved.answer !== undefined) await inThreadOf(tx, run, `answer:${position}`, await rememberIn(tx, moved.answer));
-  });
-  return 0;
+  const turn = { ...run.turn, needsTakeover: undefined, ...moved.turn };
+  const next = { ...run, turn, ...(moved.takeover === undefined ? {} : { takeover: moved.takeover }) };
+  const isSame = JSON.stringify(turn) === JSON.stringify(run.turn);
+  return { run, until: isSame || (await deps.store.transact((tx) => storeRun(deps, tx, next))) ? moved.until : 0 };
 }
 
 async function runCurrentStep(at: StepContext): Promise<StepMove> {

@@ -3,6 +3,7 @@
 import { riskFactsOf } from "../../approvals/risks/risks.ts";
 import { impliedByPlan } from "../../changes/implied-verbs.ts";
 import { stepTitle } from "../../changes/runbook.ts";
+import { memoizeWeak } from "../../core/async/memoize.ts";
 import { mapAt } from "../../core/json/json.ts";
 import type { Call } from "../../core/kube/kube.ts";
 import { fullName } from "../../core/kube/kube.ts";
@@ -20,6 +21,7 @@ import type { CommandContext } from "../../core/verbs/context.ts";
 import { asAccount } from "../../dispatch/decide/requester.ts";
 import { verbOf } from "../../dispatch/hooks.ts";
 import { aboutPlan, alsoAsked, questionOfRead, whereOf, withoutDocuments } from "../../dispatch/plan/question.ts";
+import { ReadsOnce } from "../../dispatch/plan/reads-once.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { checkGateOpen } from "./gate.ts";
 import { readMetric } from "./metric.ts";
@@ -61,7 +63,7 @@ export async function dryRunSteps(
   const person = asAccount(planner.deps, commandContext.person, account);
   if (isRefusal(person)) return person;
   const context: DryRunContext = {
-    planner,
+    planner: readingOnce(planner),
     runbook,
     requester: commandContext.person,
     commandContext: contextAhead({ ...commandContext, person }),
@@ -76,6 +78,20 @@ export async function dryRunSteps(
     for (const { object } of objectChanges(seen.plan?.changes ?? [])) touched.set(fullName(object), seen.risks);
   }
   return { steps: earlier.map(({ step }) => step), risks: earlier.flatMap(({ risks }) => risks) };
+}
+
+/** Nothing is written between the steps, so they share what they read, such as a namespace's autoscalers. */
+function readingOnce({ deps, portsFor }: Planner): Planner {
+  const readsOf = memoizeWeak((_: Person) => new Map<string, ReadsOnce>());
+  return {
+    deps,
+    portsFor(person, action) {
+      // A verb's ports may hide what another's show.
+      const reads = readsOf(person).get(action.name) ?? new ReadsOnce();
+      readsOf(person).set(action.name, reads);
+      return reads.through(portsFor(person, action));
+    },
+  };
 }
 
 /** Drops the approved changes: people approve the runbook, not a step's plan. */

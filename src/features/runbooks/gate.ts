@@ -25,9 +25,11 @@ export async function checkGateOpen(deps: Deps, person: Person, dataset: string)
 
 /** Of a request that is a step of a run; null for any other. */
 export async function checkRequestGate(deps: Deps, request: Request): Promise<Refusal | null> {
-  const run = request.under?.run === undefined ? null : await deps.store.runs.get(request.under.run);
-  if (run === null) return null;
-  const gate = (await approvalOf(deps.store, run.request)).procedure.steps[run.turn.position]?.gate;
+  const { under } = request;
+  if (under?.run === undefined) return null;
+  const { steps } = (await approvalOf(deps.store, under.request)).procedure;
+  const run = steps.some(({ gate }) => gate !== undefined) ? await deps.store.runs.get(under.run) : null;
+  const gate = run === null ? undefined : steps[run.turn.position]?.gate;
   if (gate === undefined) return null;
   const person = await requesterOf(deps, request);
   return isRefusal(person) ? person : checkGateOpen(deps, person, gate);

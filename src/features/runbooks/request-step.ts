@@ -5,7 +5,7 @@ import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
 import { isEnough } from "../../approvals/policy/steps.ts";
 import { meetingEach } from "../../approvals/policy/strictest.ts";
 import { stepTitle } from "../../changes/runbook.ts";
-import { newRequestId } from "../../core/ids.ts";
+import { newRequestId, type RequestId } from "../../core/ids.ts";
 import { numberAt } from "../../core/json/json.ts";
 import { fullName, labelsOf } from "../../core/kube/kube.ts";
 import type { Question, Requirement } from "../../core/policy/policy.ts";
@@ -14,8 +14,8 @@ import type { Plan } from "../../core/records/plan.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import type { Command } from "../../core/records/planned-runbook.ts";
 import { runLabel } from "../../core/records/planned-runbook.ts";
-import type { ParentRun } from "../../core/records/request.ts";
-import type { StepChanges } from "../../core/records/run.ts";
+import type { ParentRun, Request } from "../../core/records/request.ts";
+import type { Run, StepChanges } from "../../core/records/run.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Pause } from "../../core/runbooks/runbook.ts";
@@ -23,7 +23,9 @@ import type { CommandContext } from "../../core/verbs/context.ts";
 import { decideNow } from "../../dispatch/decide/decide-now.ts";
 import { denied } from "../../dispatch/decide/denied.ts";
 import { requestedIn, withIncidents } from "../../dispatch/decide/with-incidents.ts";
+import { noteJustPlanned } from "../../dispatch/execute/just-planned.ts";
 import { questionAbout } from "../../dispatch/plan/question.ts";
+import { ReadsOnce } from "../../dispatch/plan/reads-once.ts";
 import { reasonOutside } from "../../dispatch/privacy/messages.ts";
 import { privateIncidentOf } from "../../dispatch/privacy/of-request.ts";
 import type { NewRequest } from "../../dispatch/request/create.ts";
@@ -39,8 +41,9 @@ import { storeRun } from "./store-run.ts";
 
 interface Planned extends StepInvoked {
   readonly plan: Plan;
-  readonly commandContext: CommandContext;
+  readonly commandContext: CommandContext & { readonly requestId: RequestId };
   readonly digestKey: string;
+  readonly reads: ReadsOnce;
   readonly question: Question;
   readonly incident: string | undefined;
 }
@@ -136,14 +139,16 @@ async function plannedNow(at: StepContext, command: Command): Promise<Planned | 
   const found = await invokeStep(handling, command, commandContext);
   if (isRefusal(found)) return found;
   const digestKey = Buffer.from(deps.random(32)).toString("base64url");
-  const plan = await planStep(deps, found, { commandContext, digestKey, runbook: procedure.runbook?.name });
+  const reads = new ReadsOnce();
+  const reading = { ...found, ports: reads.through(found.ports) };
+  const plan = await planStep(deps, reading, { commandContext, digestKey, runbook: procedure.runbook?.name });
   if (isRefusal(plan)) return plan;
   const asked = { person, now, dryRun: false, reason, runbook: procedure.runbook?.name };
   // A schedule outlasts the incident in whose channel it was made.
   const incident = procedure.repeat === null ? approved.incident : undefined;
   const origin = { ...requestedIn(approved), incident, verb: command.verb };
   const question = await withIncidents(deps, await questionAbout(deps, found.invoked, plan, asked), origin);
-  return isRefusal(question) ? question : { ...found, plan, commandContext, digestKey, question, incident };
+  return isRefusal(question) ? question : { ...found, plan, commandContext, digestKey, reads, question, incident };
 }
 
 /** Returns a sentence that says how the plan exceeds the approval, or null. */
@@ -202,6 +207,13 @@ async function open(
     ...(procedure.runbook === null ? {} : { runbook: procedure.runbook.name }),
     ...(why === null ? {} : { why }),
   };
+  const waitingFor = ({ id, plan, expiresAt }: Request): Run => {
+    const says = why === null ? plan.title : `${why} ${id} waits to be approved.`;
+    const deadline = deadlineOf(step, why === null ? now + step.timeoutMs : expiresAt);
+    const turn = { ...run.turn, says, deadline, request: id, tries: run.turn.tries + 1 };
+    return { ...run, turn: { ...turn, givenUpAt: undefined, needsTakeover: undefined } };
+  };
+  if (decision.kind === "allow") await noteJustPlanned(deps, planned.commandContext.requestId, { ...planned, at: now });
   const asked = await createRequest(deps, {
     ...planned,
     decision,
@@ -212,13 +224,14 @@ async function open(
     deliveryKey: `step:${run.id}:${run.revision}`,
     step: {
       under,
-      claim: (tx, { id, plan, expiresAt }) => {
-        const says = why === null ? plan.title : `${why} ${id} waits to be approved.`;
-        const deadline = deadlineOf(step, why === null ? now + step.timeoutMs : expiresAt);
-        const turn = { ...run.turn, says, deadline, request: id, tries: run.turn.tries + 1 };
-        return storeRun(deps, tx, { ...run, turn: { ...turn, givenUpAt: undefined, needsTakeover: undefined } });
+      async claim(tx, request) {
+        const isStored = await storeRun(deps, tx, waitingFor(request));
+        if (isStored) await at.storeResult?.(tx);
+        return isStored;
       },
     },
   });
-  return isRefusal(asked) ? afterRefusal(at, asked) : { kind: "again" };
+  if (isRefusal(asked)) return afterRefusal(at, asked);
+  if ("kind" in asked) return { kind: "again" };
+  return { kind: "requested", request: asked, run: { ...waitingFor(asked), revision: run.revision + 1 } };
 }

@@ -2,6 +2,7 @@
 
 import type { Message } from "../../core/messages/message.ts";
 import type { Person, PersonRef } from "../../core/person.ts";
+import type { Tx } from "../../core/ports/store.ts";
 import type { ApprovedStep, RunbookChange } from "../../core/records/planned-runbook.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { CurrentStep, Run, StepResult } from "../../core/records/run.ts";
@@ -22,6 +23,8 @@ export interface StepContext {
   readonly run: Run;
   readonly step: ApprovedStep;
   readonly now: number;
+  /** Stores the result of the step before, which `run` already holds. It goes with this step's request. */
+  readonly storeResult?: (tx: Tx) => Promise<void>;
 }
 
 /** The same in each step. A schedule asks for each of its runs when that begins. */
@@ -41,6 +44,8 @@ export type StepMove =
     }
   /** `answer` goes into the run's thread. */
   | { readonly kind: "end"; readonly result: Ended; readonly answer?: Message }
+  /** The step's request is stored, and `run` with it. */
+  | { readonly kind: "requested"; readonly run: Run; readonly request: Request }
   /** Something was stored: the run is read again. */
   | { readonly kind: "again" };
 

@@ -19,9 +19,13 @@ const graceMs = 30_000;
 const maxTries = 5;
 
 export async function watchStepRequest(at: StepContext, id: RequestId): Promise<StepMove> {
-  const { handling, run, step, now } = at;
-  const request = await handling.deps.store.requests.get(id);
-  if (request === null) return stepFailed(`Its request ${id} is no longer stored.`);
+  const request = await at.handling.deps.store.requests.get(id);
+  return request === null ? stepFailed(`Its request ${id} is no longer stored.`) : watchRequest(at, request);
+}
+
+export async function watchRequest(at: StepContext, request: Request): Promise<StepMove> {
+  const { run, step, now } = at;
+  const { id } = request;
   if (isOver(request)) return afterRequest(at, request);
   // What is being written ends by itself: nothing more is sent for a step that was stopped or given up.
   const isWriting = request.state === "executing";

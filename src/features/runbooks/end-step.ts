@@ -1,0 +1,57 @@
+// Stores the result of a runbook step. Where a change comes next, its request is stored in the same transaction.
+
+import { stepTitle } from "../../changes/runbook.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import { isActive } from "../../core/records/run.ts";
+import { fill } from "../../core/runbooks/fill.ts";
+import { redact } from "../../core/secrets/secrets.ts";
+import { rememberIn } from "../checks/remember.ts";
+import { runChangeStep } from "./request-step.ts";
+import { afterResult } from "./state-machine.ts";
+import { type StepContext, type StepMove, valuesAt } from "./step-context.ts";
+import { inThreadOf, recordOfRun, storeRun } from "./store-run.ts";
+
+type Next = Extract<StepMove, { kind: "requested" | "again" }>;
+
+export async function endStep(at: StepContext, ended: Extract<StepMove, { kind: "end" }>): Promise<Next> {
+  const { handling, procedure, run } = at;
+  const { deps } = handling;
+  const { position, name, role } = run.turn;
+  const result = { ...ended.result, position, name, role, says: redact(ended.result.says) };
+  const details = { step: stepTitle(result), says: result.says, ...(result.request && { change: result.request }) };
+  const storeResult = async (tx: Tx): Promise<void> => {
+    const outcome = result.outcome === "done" ? "ok" : "failed";
+    await recordOfRun(deps, tx, run, { code: "run.step", outcome, details });
+    await tx.runs.addResult(run, result);
+  };
+  const now = deps.clock.now();
+  const next = afterResult(procedure, run, result, now);
+  let requested: Next | null = null;
+  try {
+    // A failure or an answer is told at once, however long the next step takes to plan.
+    if (result.outcome === "done" && ended.answer === undefined)
+      requested = await requestNext({ ...at, run: next, now, storeResult });
+  } finally {
+    // Also if the planning threw: the next step's time starts with this result.
+    if (requested === null)
+      await deps.store.transact(async (tx) => {
+        if ((await tx.runs.get(run.id))?.revision !== run.revision) return;
+        await storeResult(tx);
+        await storeRun(deps, tx, next);
+        if (ended.answer !== undefined)
+          await inThreadOf(tx, run, `answer:${position}`, await rememberIn(tx, ended.answer));
+      });
+  }
+  return requested ?? { kind: "again" };
+}
+
+/** null where nothing was requested. The step then gets its turn after the result is stored. */
+async function requestNext(before: StepContext): Promise<Next | null> {
+  const { handling, procedure, run } = before;
+  const step = isActive(run) ? procedure.steps[run.turn.position] : undefined;
+  if (step?.role !== "step" || step.gate !== undefined || step.work.kind !== "command") return null;
+  if (handling.deps.verbs.get(step.work.command.verb)?.kind === "read") return null;
+  const at = { ...before, step };
+  const moved = await runChangeStep(at, fill(step.work.command, valuesAt(at)));
+  return moved.kind === "requested" ? moved : null;
+}
