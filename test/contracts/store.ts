@@ -447,6 +447,27 @@ export function storeContract(name: string, open: OpenForTest): void {
     assert.equal(await store.outbox.unsent("one"), "dropped");
   });
 
+  rule("the rows above an id are those put since, also a newer form and what is not due", async (store) => {
+    const put = (key: string) => store.transact((tx) => tx.outbox.put(sampleMessage({ key })));
+    const after = async (id: number, limit: number) => {
+      const { rows, lastId } = await store.outbox.after(id, limit);
+      return [rows.map(({ key }) => key), lastId];
+    };
+    assert.deepEqual(await after(0, 5), [[], 0]);
+    for (const key of ["one", "two", "three", "one"]) await put(key);
+    await store.outbox.markDropped(2, "is_archived");
+    await store.outbox.markLater({ id: 3, key: "three", living: true }, { dueAt: now + 5 });
+    assert.deepEqual(await after(0, 5), [["three", "one"], 4]);
+    assert.deepEqual(await after(0, 1), [["three"], 4]);
+    assert.deepEqual(await after(4, 5), [[], 4]);
+  });
+
+  rule("claims that are made together succeed or fail each by itself", async (store) => {
+    await store.transact((tx) => tx.outbox.put(sampleMessage()));
+    const claims = await Promise.all([[7], [1], [1, 7]].map((ids) => store.outbox.claim(ids, now + 10)));
+    assert.deepEqual(claims, ["refused", "claimed", "refused"]);
+  });
+
   rule("a long line of one channel is not in the way of another's", async (store) => {
     const put = (key: string, channelId: string) =>
       store.transact((tx) => tx.outbox.put(sampleMessage({ key, living: false, to: { channelId, thread: null } })));

@@ -59,7 +59,7 @@ const testEnv = await startTestEnv(
   },
 );
 grantAccountRights(testEnv);
-await testEnv.startBot({ pace: noRateLimit });
+await testEnv.startBot({ pace: noRateLimit, joins: true });
 const { slack } = testEnv;
 const audit = "#countersign-audit";
 

@@ -83,7 +83,7 @@ const rules = [
 const testEnv = await sharedTestEnv({ config: withRunbooks(runbooks, rules) });
 const { cluster, slack } = testEnv;
 grantAccountRights(testEnv);
-await testEnv.startBot({ pace: noRateLimit });
+await testEnv.startBot({ pace: noRateLimit, joins: true });
 
 function newWrites() {
   const before = writesOf(cluster).length;

@@ -83,7 +83,11 @@ async function startCountedBot(t: TestContext, lanes: number) {
   ends.push(clock.stop, proxy.stop);
   const { slack, cluster } = testEnv;
   putLanes(cluster, lanes);
-  await testEnv.startBot({ clock, pace: { take: () => 0, giveBack: () => undefined, hold: () => undefined } });
+  await testEnv.startBot({
+    clock,
+    joins: true,
+    pace: { take: () => 0, giveBack: () => undefined, hold: () => undefined },
+  });
   clock.run(() => (proxy.isBusy() ? null : `${proxy.writes()} ${slack.calls().length} ${cluster.requests().length}`));
   const slackCalls = runningTally(slack.calls, slackKind);
   const clusterCalls = runningTally(() => cluster.requests(), clusterKind);

@@ -211,7 +211,7 @@ describe("limits", () => {
 });
 
 describe("what is dangerous is seen, or cannot be approved", () => {
-  it("Guarantee (slack): Risks stay visible beside a diff of any length, and the whole diff is attached", () => {
+  it("Guarantee (slack): Risks stay visible beside a diff of any length, and a diff that does not fit is attached whole", () => {
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 10_000 }), fc.nat(), (lines, place) => {
         const diff = Array.from({ length: lines }, (_, line) =>
