@@ -1,5 +1,6 @@
-// Benchmarks signed `/ops status` in HTTP mode under open-loop load, against a Bolt app that only acknowledges.
+// Benchmarks signed `/ops status` of the built bot in HTTP mode under open-loop load, against a Bolt app that only acknowledges.
 import type { BenchOptions } from "./benchmark.ts";
+import { packageBot } from "./compile.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { openLoop } from "./open-loop.ts";
 import { signedCommand } from "./signed-command.ts";
@@ -22,10 +23,11 @@ interface Round {
 const rates = [200, 500] as const;
 
 export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
+  const packagedIn = await packageBot();
   const world = await startPart("world.ts");
   const facts = world.ready as unknown as WorldFacts;
   const receivers: readonly Receiver[] = [
-    { name: "countersign", part: await startPart("bot.ts", { detail: facts }), wrong: notStatus },
+    { name: "countersign", part: await startPart("bot.ts", { detail: facts, packagedIn }), wrong: notStatus },
     { name: "bolt", part: await startPart("bare-bolt.ts", { detail: facts }), wrong: notPong },
     { name: "plain", part: await startPart("plain-http.ts", { detail: facts }), wrong: notPong },
   ];

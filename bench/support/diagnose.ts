@@ -3,6 +3,7 @@ import { randomBytes } from "node:crypto";
 import { monitorEventLoopDelay } from "node:perf_hooks";
 import { runDiagnosis } from "../../src/commands/cluster/diagnose.ts";
 import { render } from "../../src/commands/diagnose/gather/render.ts";
+import { gatherShared } from "../../src/commands/diagnose/gather/shared-work.ts";
 import { asClusterName } from "../../src/core/ids.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
@@ -55,7 +56,12 @@ await servePart(async () => {
       found[0] === undefined
         ? { kind: "cluster" as const, cluster: name }
         : { kind: "object" as const, object: found[0] };
-    const answer = await runDiagnosis({ clusters: seen, clock: systemClock, systems: noSystems }, target, "UTC");
+    const answer = await runDiagnosis(
+      { clusters: seen, clock: systemClock, systems: noSystems },
+      target,
+      "UTC",
+      gatherShared,
+    );
     return isRefusal(answer) ? answer.message : render(answer.diagnosis, { cluster: name, isWhole: false }).summary;
   };
   return {

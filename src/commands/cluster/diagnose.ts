@@ -14,12 +14,11 @@ import { clusterOf } from "../../kubernetes/live/live.ts";
 import { linksTo, type Page, pagesAbout } from "../../kubernetes/live/related-pages.ts";
 import { signalsAbout } from "../../kubernetes/live/signals.ts";
 import { applications, schedules } from "../../kubernetes/spark/application.ts";
-import { type Diagnosis, diagnose as judge } from "../diagnose/diagnose.ts";
+import type { Diagnosis } from "../diagnose/diagnose.ts";
 import { causesForRequests } from "../diagnose/gather/causes-for-requests.ts";
-import { collect } from "../diagnose/gather/collect.ts";
-import { usedChanges } from "../diagnose/gather/of-changes.ts";
 import { problemsForWatches } from "../diagnose/gather/problems-for-watches.ts";
 import { render } from "../diagnose/gather/render.ts";
+import { gatherAlone, gatherShared, judge } from "../diagnose/gather/shared-work.ts";
 import { withinPolicy } from "../diagnose/gather/within-policy.ts";
 import { momentsIn, releasesIn } from "../diagnose/moments.ts";
 
@@ -61,7 +60,7 @@ export const diagnose = defineRead({
   },
   needs: ["clusters", "clock", "systems", "policy", "checks"],
   observe: async (ports, { target }, { person }) =>
-    runDiagnosis({ ...ports, clusters: await withinPolicy(ports, target, person) }, target, person.zone),
+    runDiagnosis({ ...ports, clusters: await withinPolicy(ports, target, person) }, target, person.zone, gatherShared),
   answer: ({ cluster, diagnosis, pictures, releases, symptoms, pages }, { why }, { isForProgram = false }) => {
     const said = render(diagnosis, { cluster, isWhole: why, withWeights: isForProgram });
     const cause = diagnosis.causes[0]?.says ?? null;
@@ -84,6 +83,7 @@ export async function runDiagnosis(
   { clusters, clock, systems }: Pick<Ports, "clusters" | "clock" | "systems">,
   target: Target,
   zone: string,
+  gather = gatherAlone,
 ): Promise<DiagnosisResult | Refusal> {
   const cluster =
     target.kind === "everything"
@@ -92,13 +92,12 @@ export async function runDiagnosis(
   if (isRefusal(cluster)) return cluster;
   const { name } = cluster.info;
   const [read, told] = await Promise.all([
-    waitingFor(`the cluster ${name}`, collect(cluster, clock, target)),
+    waitingFor(`the cluster ${name}`, gather(cluster, clock, target)),
     signalsAbout({ systems, clock }, target, { cluster: name, zone }),
   ]);
   if (isRefusal(read)) return read;
-  const changes = await usedChanges(cluster, clock, read);
   await yieldToEventLoop();
-  const diagnosis = judge({ ...read, changes, signals: told.signals, unread: [...read.unread, ...told.unread] });
+  const diagnosis = judge(read, told);
   const shown = diagnosis.causes.length === 0 ? [] : told.signals.flatMap(({ picture }) => picture ?? []);
   const releases = target.kind === "object" ? releasesIn(read, target.object.name) : [];
   const pictures = shown

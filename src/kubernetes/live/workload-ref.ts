@@ -28,7 +28,7 @@ export function refersTo(rollout: Live, deployment: Locator): boolean {
  * Lists a namespace's Rollouts that have a `workloadRef`. A cluster without the CRD costs no call: discovery is cached.
  */
 export async function listReferringRollouts(
-  cluster: Cluster,
+  cluster: Pick<Cluster, "info" | "kinds" | "list">,
   namespace: string | null,
   reader: Pick<Cluster, "list"> = cluster,
 ): Promise<readonly Live[] | Refusal> {

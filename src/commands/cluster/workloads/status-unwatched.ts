@@ -54,7 +54,7 @@ export async function completed(ports: Pick<Ports, "clock" | "checks">, asked: A
   if (known !== null) return known;
   const over = new AbortController();
   const late = ports.clock.wait(timeoutMs, over.signal).then(() => null);
-  const found = await Promise.race([read(ports, asked), late]).finally(() => over.abort());
+  const found = await Promise.race([read(ports, asked), late]).finally(() => over.abort("over"));
   if (found === null) return { overview, notes: [], failed: [], unread: ["Jobs", "Rollouts"] };
   kept.set(overview, (kept.get(overview) ?? new Map()).set(readerOf(context), found));
   return found;

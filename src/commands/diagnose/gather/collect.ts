@@ -4,7 +4,7 @@ import { textAt } from "../../../core/json/json.ts";
 import { fullName, type KubeObject, type ObjectRef } from "../../../core/kube/kube.ts";
 import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
-import type { Cluster, Overview, OverviewScope } from "../../../core/ports/clusters.ts";
+import type { OverviewScope } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Target } from "../../../core/verbs/params.ts";
 import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
@@ -13,6 +13,7 @@ import { gone, type Live } from "../../../kubernetes/live/live.ts";
 import { hasOwnPods, isDeployment, listReferringRollouts, refersTo } from "../../../kubernetes/live/workload-ref.ts";
 import { isJudgeable } from "../custom.ts";
 import type { Facts } from "../facts.ts";
+import type { FactSource, Outline } from "./fact-source.ts";
 import { gatherFurtherFacts } from "./further-facts.ts";
 import { factKindOf, Gathering, isFactKind } from "./gathering.ts";
 import { gatherOwners, gatherSurroundings } from "./of-namespace.ts";
@@ -27,7 +28,7 @@ const scopeMs = 5_000;
 /** The facts without signals from external systems and without recent changes. */
 export type ClusterFacts = Omit<Facts, "signals" | "changes">;
 
-export function collect(cluster: Cluster, clock: Clock, target: Target): Promise<ClusterFacts | Refusal> {
+export function collect(cluster: FactSource, clock: Clock, target: Target): Promise<ClusterFacts | Refusal> {
   switch (target.kind) {
     case "object":
       return ofObject(cluster, clock, target.object);
@@ -39,7 +40,7 @@ export function collect(cluster: Cluster, clock: Clock, target: Target): Promise
   }
 }
 
-async function ofObject(cluster: Cluster, clock: Clock, named: ObjectRef): Promise<ClusterFacts | Refusal> {
+async function ofObject(cluster: FactSource, clock: Clock, named: ObjectRef): Promise<ClusterFacts | Refusal> {
   const now = clock.now();
   if (!isFactKind(named.kind.kind) && isBuiltInGroup(named.kind.group)) return notChecked(named);
   const gathering = new Gathering(cluster, clock, objectMs);
@@ -62,10 +63,15 @@ async function ofObject(cluster: Cluster, clock: Clock, named: ObjectRef): Promi
 }
 
 /** For a Deployment: the Rollout that runs its pods, the worst of several, unless the Deployment's own pods are in trouble. */
-async function subjectOf(cluster: Cluster, gathering: Gathering, ref: ObjectRef, now: number): Promise<Live | Refusal> {
+async function subjectOf(
+  cluster: FactSource,
+  gathering: Gathering,
+  ref: ObjectRef,
+  now: number,
+): Promise<Live | Refusal> {
   const [object, all] = await Promise.all([
     judgeable(cluster, ref, now),
-    isDeployment(ref) ? listReferringRollouts(cluster, ref.namespace, cluster.shared) : [],
+    isDeployment(ref) ? listReferringRollouts({ ...cluster, ...cluster.shared }, ref.namespace) : [],
   ]);
   if (isRefusal(object)) return object;
   // Asked again so that the answer names what was not read.
@@ -77,7 +83,7 @@ async function subjectOf(cluster: Cluster, gathering: Gathering, ref: ObjectRef,
     : { ref, object };
 }
 
-async function judgeable(cluster: Cluster, object: ObjectRef, now: number): Promise<KubeObject | Refusal> {
+async function judgeable(cluster: FactSource, object: ObjectRef, now: number): Promise<KubeObject | Refusal> {
   const live = await cluster.shared.read(object);
   if (live === null || isRefusal(live)) return live ?? gone(object);
   if (isFactKind(factKindOf(object.kind)) || isJudgeable(live, now)) return live;
@@ -103,7 +109,7 @@ const notChecked = (object: ObjectRef): Refusal =>
     `See its state: \`/ops describe ${fullName(object)}\``,
   );
 
-async function ofScope(cluster: Cluster, clock: Clock, scope: OverviewScope): Promise<ClusterFacts | Refusal> {
+async function ofScope(cluster: FactSource, clock: Clock, scope: OverviewScope): Promise<ClusterFacts | Refusal> {
   const now = clock.now();
   const gathering = new Gathering(cluster, clock, scopeMs);
   const seen = await gathering.first(overview(cluster, clock, scope), () => notYet(cluster));
@@ -115,7 +121,7 @@ async function ofScope(cluster: Cluster, clock: Clock, scope: OverviewScope): Pr
 }
 
 /** The caches are warm some seconds after a start. */
-async function overview(cluster: Cluster, clock: Clock, scope: OverviewScope): Promise<Overview | Refusal> {
+async function overview(cluster: FactSource, clock: Clock, scope: OverviewScope): Promise<Outline | Refusal> {
   for (const until = clock.now() + scopeMs; ; await clock.wait(100)) {
     const seen = await cluster.lookOver(scope);
     if (seen !== null) return seen;
@@ -123,7 +129,7 @@ async function overview(cluster: Cluster, clock: Clock, scope: OverviewScope): P
   }
 }
 
-const notYet = ({ info }: Cluster): Refusal =>
+const notYet = ({ info }: FactSource): Refusal =>
   refuse(
     "cluster-unreachable",
     `${info.name} has not answered yet.`,

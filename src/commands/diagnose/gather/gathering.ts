@@ -1,10 +1,11 @@
 // Reads the objects for a diagnosis in parallel under one deadline, and records the reads that failed or were late.
 import type { Kind, KubeObject } from "../../../core/kube/kube.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
-import type { Cluster, KubeTable } from "../../../core/ports/clusters.ts";
+import type { KubeTable } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { type Certificate, type Facts, type HelmRelease, type LogEnd, listKey, type Neighbour } from "../facts.ts";
 import { identityOf, keyOf, type Named, nameOf } from "../named.ts";
+import type { FactSource } from "./fact-source.ts";
 
 /** The kinds that a diagnosis reads, with their API versions. */
 const apiVersions = {
@@ -60,7 +61,7 @@ export interface GatherQuery {
 }
 
 export class Gathering {
-  readonly #cluster: Cluster;
+  readonly #cluster: FactSource;
   readonly #objects = new Map<string, KubeObject>();
   readonly #asked = new Set<string>();
   readonly #absent = new Map<string, Named>();
@@ -81,7 +82,7 @@ export class Gathering {
   readonly #late: Promise<"late">;
   readonly #over = new AbortController();
 
-  constructor(cluster: Cluster, clock: Clock, timeoutMs: number) {
+  constructor(cluster: FactSource, clock: Clock, timeoutMs: number) {
     this.#cluster = cluster;
     this.#late = clock.wait(timeoutMs, this.#over.signal).then(() => "late");
   }

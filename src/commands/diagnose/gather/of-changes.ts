@@ -1,18 +1,18 @@
 // Finds recent changes to the ConfigMaps and Secrets that the diagnosed pods use.
 import type { Clock } from "../../../core/ports/clock.ts";
-import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { settingsUsedBy } from "../../cluster/workloads/settings-used.ts";
 import type { UsedChange } from "../facts.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
 import type { ClusterFacts } from "./collect.ts";
+import type { FactSource } from "./fact-source.ts";
 
 /** The changes are in memory. Only the check of what the person may list can need a call. */
 const timeoutMs = 1_000;
 
 /** Returns nothing if the answer is late, because a diagnosis works without it. */
 export async function usedChanges(
-  cluster: Cluster,
+  cluster: FactSource,
   clock: Clock,
   { objects }: Pick<ClusterFacts, "objects">,
 ): Promise<readonly UsedChange[]> {

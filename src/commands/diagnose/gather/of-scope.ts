@@ -2,12 +2,12 @@
 // the watch caches call unhealthy. Either way the number of requests does not grow with the number of healthy pods.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import type { Overview } from "../../../core/ports/clusters.ts";
 import { dayMs } from "../../../core/time/duration.ts";
 import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { isTrue } from "../conditions.ts";
 import { type Container, containersOf } from "../containers.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
+import type { Outline } from "./fact-source.ts";
 import { type FactKind, type Gathering, isFactKind, maxPerKind } from "./gathering.ts";
 import { gatherOwners, gatherSurroundings } from "./of-namespace.ts";
 import { gatherPodFacts } from "./of-pods.ts";
@@ -25,7 +25,7 @@ const unwatched = ["Job", "CronJob", "PersistentVolumeClaim"] as const satisfies
 export async function gatherScope(
   gathering: Gathering,
   namespace: string | null,
-  seen: Overview,
+  seen: Outline,
   now: number,
 ): Promise<void> {
   const isSmall =
@@ -70,7 +70,7 @@ async function gatherUnwellPods(gathering: Gathering, now: number): Promise<void
 const isRestarted = ({ restarts, end }: Container, now: number): boolean =>
   restarts > 0 && now - (end?.finishedAt ?? now) < dayMs;
 
-async function gatherFromCache(gathering: Gathering, seen: Overview, now: number): Promise<void> {
+async function gatherFromCache(gathering: Gathering, seen: Outline, now: number): Promise<void> {
   const workloads: readonly Named[] = [
     ...seen.workloads
       .filter(({ health }) => !["healthy", "scaled-to-zero", "paused"].includes(health))

@@ -45,5 +45,12 @@ export async function handleCommand(
 
 /** Returns the value if it arrives in this turn of the event loop, or null. Most do, and so need no timer. */
 function atOnce<T>(promise: Promise<T>): Promise<T | null> {
-  return Promise.race([promise, new Promise<null>((resolve) => setImmediate(resolve, null))]);
+  return new Promise((resolve, reject) => {
+    const turnEnds = setImmediate(resolve, null);
+    promise.then((value) => {
+      // Saves the event loop a turn.
+      clearImmediate(turnEnds);
+      resolve(value);
+    }, reject);
+  });
 }

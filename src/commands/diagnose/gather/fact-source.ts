@@ -1,0 +1,23 @@
+// The part of a cluster's port that the facts of a diagnosis may come from.
+import type { Cluster, Overview, OverviewScope, UnhealthyPod } from "../../../core/ports/clusters.ts";
+import type { Refusal } from "../../../core/refusal.ts";
+
+type Reads = "kinds" | "kindOfManifest" | "namespaces" | "changes" | "certificateIn" | "shared";
+
+export interface FactSource extends Pick<Cluster, "info" | "hide" | Reads> {
+  lookOver(scope: OverviewScope): Promise<Outline | Refusal | null>;
+}
+
+/** An overview without its times, which differ from one question to the next. */
+export interface Outline extends Pick<Overview, "live" | "isPartial" | "workloads"> {
+  readonly pods: Pick<Overview["pods"], "total">;
+  readonly troubled: readonly Pick<UnhealthyPod, "namespace" | "workload" | "name">[];
+}
+
+export const outlineOf = ({ live, isPartial, workloads, pods, troubled }: Outline): Outline => ({
+  live,
+  isPartial,
+  workloads,
+  pods: { total: pods.total },
+  troubled: troubled.map(({ namespace, workload, name }) => ({ namespace, workload, name })),
+});

@@ -1,0 +1,72 @@
+// Shares the work of a diagnosis for a second among people who ask the same, and get the same answers from the cluster.
+import { isDeepStrictEqual } from "node:util";
+import { memoizeWeak } from "../../../core/async/memoize.ts";
+import { within } from "../../../core/async/within.ts";
+import type { Clock } from "../../../core/ports/clock.ts";
+import type { ClusterInfo } from "../../../core/ports/clusters.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import type { Target } from "../../../core/verbs/params.ts";
+import type { CollectedSignals } from "../../../kubernetes/live/signals.ts";
+import { type Diagnosis, diagnose } from "../diagnose.ts";
+import type { Facts } from "../facts.ts";
+import { collect } from "./collect.ts";
+import type { FactSource } from "./fact-source.ts";
+import { usedChanges } from "./of-changes.ts";
+import { type RecordedReads, recordReads } from "./recorded-reads.ts";
+
+type Gathered = Omit<Facts, "signals">;
+
+export async function gatherAlone(cluster: FactSource, clock: Clock, target: Target): Promise<Gathered | Refusal> {
+  const read = await collect(cluster, clock, target);
+  return isRefusal(read) ? read : { ...read, changes: await usedChanges(cluster, clock, read) };
+}
+
+/** As long as the reads themselves are shared. No timeout of a gathering is shorter. */
+const maxAgeMs = 1_000;
+
+interface Started {
+  readonly at: number;
+  readonly reads: RecordedReads;
+  readonly facts: Promise<Gathered | Refusal>;
+}
+
+const startedIn = memoizeWeak((_: ClusterInfo) => new Map<string, Started>());
+
+/** Everybody makes every read, with their own rights and under the policy. Only what follows from the answers is shared. */
+export async function gatherShared(cluster: FactSource, clock: Clock, target: Target): Promise<Gathered | Refusal> {
+  const [started, key, now] = [startedIn(cluster.info), JSON.stringify(target), clock.now()];
+  const earlier = started.get(key);
+  if (earlier !== undefined && isRecent(earlier, now)) {
+    const same = within(clock, earlier.at + maxAgeMs - now, factsIfSame(earlier, cluster, clock), () => null);
+    return (await same) ?? (await gatherAlone(cluster, clock, target));
+  }
+  const reads = recordReads(cluster);
+  const own = { at: now, reads, facts: gatherAlone(reads.source, clock, target) };
+  started.set(key, own);
+  void clock.wait(maxAgeMs).then(() => started.get(key) === own && started.delete(key));
+  return await own.facts;
+}
+
+/** False, too, after the clock was put back. */
+const isRecent = ({ at }: Started, now: number): boolean => now >= at && now - at < maxAgeMs;
+
+/** A refusal or a fault is only for the person who got it. */
+async function factsIfSame(earlier: Started, cluster: FactSource, clock: Clock): Promise<Gathered | null> {
+  const facts = await earlier.facts.catch(() => null);
+  if (facts === null || isRefusal(facts) || !isRecent(earlier, clock.now())) return null;
+  return (await earlier.reads.areSameFor(cluster)) ? facts : null;
+}
+
+const judgedFrom = memoizeWeak((_: Gathered): { told: CollectedSignals; diagnosis: Diagnosis }[] => []);
+
+/** Judges once for the same facts and equal signals. Each person asks the outside systems. */
+export function judge(facts: Gathered, { signals, unread }: CollectedSignals): Diagnosis {
+  // Plots differ by the moment of the question, and are no evidence.
+  const told = { signals: signals.map(({ picture: _, ...signal }) => signal), unread };
+  const judged = judgedFrom(facts);
+  const same = judged.find((one) => isDeepStrictEqual(one.told, told));
+  if (same !== undefined) return same.diagnosis;
+  const diagnosis = diagnose({ ...facts, signals: told.signals, unread: [...facts.unread, ...unread] });
+  judged.push({ told, diagnosis });
+  return diagnosis;
+}
