@@ -1,4 +1,5 @@
 // Parses the benchmark command line: which benchmarks run, in which mode, and where results are saved.
+import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { type Benchmark, type BenchOptions, benchmarkNamed, benchmarks, soak } from "./benchmark.ts";
 
@@ -9,6 +10,9 @@ export interface BenchArgs {
   readonly keptIn: "results.json" | "soak.json" | null;
 }
 
+/** A shorter soak still compiles code and fills caches, so its figures are not saved. */
+const soakMinutes = 30;
+
 export function parseBenchArgs(args: readonly string[]): BenchArgs {
   const { values, positionals } = parseArgs({
     args: [...args],
@@ -17,18 +21,23 @@ export function parseBenchArgs(args: readonly string[]): BenchArgs {
       only: { type: "string", multiple: true },
       guards: { type: "boolean", default: false },
       keep: { type: "boolean", default: false },
+      profile: { type: "string" },
       quick: { type: "boolean", default: false },
       soak: { type: "boolean", default: false },
     },
   });
   if (values.soak) {
-    const minutes = Number(positionals[0] ?? "30");
+    const minutes = Number(positionals[0] ?? soakMinutes);
     if (!Number.isSafeInteger(minutes) || minutes < 2)
       throw new Error(`--soak takes whole minutes, two or more, not ${positionals[0]}: npm run bench -- --soak 5`);
-    return { chosen: [soak], pace: { quick: false, minutes }, keptIn: "soak.json" };
+    return { chosen: [soak], pace: { quick: false, minutes }, keptIn: minutes < soakMinutes ? null : "soak.json" };
   }
   const [stray] = positionals;
   if (stray !== undefined) throw new Error(`there is nothing called ${stray}: for one benchmark, --only ${stray}`);
+  if (values.profile !== undefined) {
+    const pace = { quick: values.quick, profile: resolve(values.profile) };
+    return { chosen: [benchmarkNamed("end-to-end")], pace, keptIn: null };
+  }
   const named = values.only === undefined ? benchmarks : values.only.map(benchmarkNamed);
   const chosen = named.filter(({ hasGuard }) => !values.guards || hasGuard === true);
   const isKept = (values.only === undefined && !values.guards) || values.keep;

@@ -6,6 +6,8 @@ export interface BenchOptions {
   readonly quick: boolean;
   /** Of the soak. */
   readonly minutes?: number;
+  /** Of `end-to-end`: the folder for CPU profiles of the bot. */
+  readonly profile?: string;
 }
 
 export interface Benchmark {
@@ -143,7 +145,8 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "end-to-end",
-    summary: "request, two votes, execution, verified, on PostgreSQL: one process, and two against one",
+    hasGuard: true,
+    summary: "request, two votes, execution, verified, on PostgreSQL: against release 886f920, and two replicas",
     load: async () => (await import("./end-to-end.ts")).measure,
   },
 ];
@@ -151,7 +154,8 @@ export const benchmarks: readonly Benchmark[] = [
 /** Takes half an hour: only when it is asked for. */
 export const soak: Benchmark = {
   name: "soak",
-  summary: "fifty commands a second, minute after minute: the heap after collection, and what is open",
+  summary:
+    "fifty commands a second, with changes and watches, minute after minute: the heap after collection, and what is open",
   load: async () => (await import("./soak.ts")).measure,
 };
 

@@ -1,5 +1,6 @@
 // Benchmark process that runs the local Slack, with its users and 200 channels, and the end-to-end load.
 import { setTimeout as sleep } from "node:timers/promises";
+import type { LocalSlack } from "../../demo/slack/local-slack.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
 import { makeLoad, type Round } from "./change-load.ts";
 import { changeWorkspace } from "./change-workspace.ts";
@@ -9,6 +10,13 @@ import { runningTally, slackKind } from "./work.ts";
 export interface ChangeWorldOptions {
   readonly lanes: number;
   readonly limits: "on" | "off";
+}
+
+/** Longer than the bot holds a message back to join it with the next. */
+const quietMs = 2_000;
+
+async function untilQuiet(slack: LocalSlack): Promise<void> {
+  while (Date.now() - (slack.calls().at(-1)?.atMs ?? 0) < quietMs) await sleep(100);
 }
 
 await servePart(async () => {
@@ -22,6 +30,7 @@ await servePart(async () => {
     answers: {
       connected: (detail) => slack.waitForConnections(Number(detail)),
       play: (detail) => play(detail as Round),
+      quiet: () => untilQuiet(slack),
       calls: runningTally(slack.calls, slackKind),
       violations: () => slack.violations().map(({ code, detail }) => `${code}: ${detail}`),
     },

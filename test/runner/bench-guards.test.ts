@@ -10,3 +10,8 @@ test("--guards chooses exactly the benchmarks with a deciding figure, and saves 
   const { chosen, keptIn } = parseBenchArgs(["--quick", "--guards"]);
   assert.deepEqual([chosen, keptIn], [deciding, null]);
 });
+
+test("a short soak and a profiled run save no results", () => {
+  const keptIn = (...args: string[]) => parseBenchArgs(args).keptIn;
+  assert.deepEqual([keptIn("--soak"), keptIn("--soak", "3"), keptIn("--profile", "out")], ["soak.json", null, null]);
+});
