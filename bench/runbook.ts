@@ -12,6 +12,7 @@ import type { BenchOptions } from "./benchmark.ts";
 import { atMost, type Figure } from "./figure.ts";
 import type { ReplicaOptions } from "./support/replica.ts";
 import { type Part, startPart } from "./support/start-part.ts";
+import { clusterKind, runningTally, totalOf } from "./support/work.ts";
 
 const maxSteps = 500;
 const timeoutMs = 900_000;
@@ -48,6 +49,8 @@ export async function measure({ quick }: BenchOptions): Promise<readonly Figure[
         { name: `runbook.${size}.typed`, value: typed, unit: "ms/step" },
         { name: `runbook.${size}.against-typed`, value: ratio, unit: "ratio", bound: atMost(2) },
       ]),
+      { name: "runbook.step.statements", value: large.statements, unit: "statements/step", bound: atMost(70) },
+      { name: "runbook.step.cluster-calls", value: large.clusterCalls, unit: "calls/step", bound: atMost(15) },
       { name: "runbook.step-against-a-tenth", value: large.run / small.run, unit: "ratio", bound: atMost(1.5) },
       { name: "runbook.longest-audit-entry", value: Math.max(...bytes) / 1_000, unit: "kB" },
       { name: "runbook.guard", value: large.ratio, unit: "ratio", bound: atMost(4), decides: true },
@@ -77,18 +80,29 @@ async function botIn({ slack, configFile }: TestEnv): Promise<Part> {
 }
 
 async function compared(testEnv: TestEnv, bot: Part, steps: number) {
-  const cpuMsOf = async (work: typeof byRunbook): Promise<number> => {
+  const costOf = async (work: typeof byRunbook) => {
     await putApps(testEnv, steps);
-    const before = await bot.usage();
+    const calls = runningTally(() => testEnv.cluster.requests(), clusterKind);
+    const usedSoFar = async () => ({
+      cpuMs: (await bot.usage()).cpuMicros / 1_000,
+      statements: Number(await bot.ask("statements")),
+      clusterCalls: totalOf(calls()),
+    });
+    const before = await usedSoFar();
+    // A long run makes more calls than the cluster's log keeps.
+    const counting = setInterval(calls, 5_000).unref();
     await work(testEnv, steps);
     await waitUntilAllSent(testEnv);
+    clearInterval(counting);
+    const after = await usedSoFar();
     for (const name of appsOf(steps))
       assert.equal(at(testEnv.cluster.objects.get(shop(name)), "spec", "paused"), true, name);
-    return ((await bot.usage()).cpuMicros - before.cpuMicros) / 1_000 / steps;
+    const each = (what: keyof typeof before): number => (after[what] - before[what]) / steps;
+    return { cpuMs: each("cpuMs"), statements: each("statements"), clusterCalls: each("clusterCalls") };
   };
-  const run = await cpuMsOf(byRunbook);
-  const typed = await cpuMsOf(oneByOne);
-  return { steps, run, typed, ratio: run / typed };
+  const { cpuMs: run, ...counts } = await costOf(byRunbook);
+  const { cpuMs: typed } = await costOf(oneByOne);
+  return { ...counts, steps, run, typed, ratio: run / typed };
 }
 
 /** Not by the command's answer: that gives up after a minute, which planning can take on a busy machine. */

@@ -7,6 +7,7 @@ import { createInterface } from "node:readline";
 import { familyOf, peakBytesOf, treeCpuMicros } from "./processes.ts";
 
 export interface Shipped {
+  readonly pid: number;
   cpuMicros(): number;
   /** The most resident memory since its start. */
   peakBytes(): number;
@@ -33,6 +34,7 @@ export async function startShipped(cli: string, configFile: string, env: NodeJS.
   await Promise.race([listening.promise, died]);
   const pid = child.pid ?? 0;
   return {
+    pid,
     died,
     cpuMicros: () => treeCpuMicros(pid),
     peakBytes: () => familyOf(pid).reduce((sum, one) => sum + peakBytesOf(one), 0),

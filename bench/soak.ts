@@ -1,15 +1,26 @@
-// Sends fifty commands a second for a given time and records live memory and open handles each minute.
-// CI does not run it.
+// Sends the built program fifty commands a second, with changes and watched releases among them, and records its
+// memory and open handles each minute. CI does not run it.
+import { readFile, rm } from "node:fs/promises";
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "../test/cluster/until.ts";
 import type { BenchOptions } from "./benchmark.ts";
+import { builtProgram } from "./compile.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { openLoop } from "./open-loop.ts";
+import { type Shipped, startShipped } from "./shipped.ts";
 import { signedCommand } from "./signed-command.ts";
 import { median, percentile, slope } from "./statistics.ts";
+import type { Round } from "./support/change-load.ts";
+import type { SoakFacts } from "./support/soak-world.ts";
 import { type Part, startPart } from "./support/start-part.ts";
-import type { WorldFacts } from "./support/world.ts";
+import { totalOf } from "./support/work.ts";
+import { inTemporaryDirectory, withTeardown } from "./temporary.ts";
 
 const perSecond = 50;
+/** Of each minute. Slack's rates apply, and allow not many more. */
+const changes: Round = { lanes: 2, changesPerLane: 2, voteAfterMs: 3_000 };
+const releasesPerMinute = 6;
 /** After a minute's commands, until connections that are only kept open for the next have ended. */
 const quietMs = 8_000;
 /** Of the whole time, so much is the end that counts: before that, caches fill and code is compiled. */
@@ -35,33 +46,56 @@ const asksEvery = 500;
 
 interface Sample {
   readonly heapBytes: number;
+  readonly residentBytes: number;
   /** The program's share of it: code that has become hot goes on being compiled for longer than half an hour. */
   readonly codeBytes: number;
   /** Sockets, timers and whatever else keeps a process alive. */
-  readonly open: number;
   readonly kinds: Readonly<Record<string, number>>;
 }
 
-export async function measure({ minutes = 30 }: BenchOptions): Promise<readonly Figure[]> {
-  const world = await startPart("world.ts");
-  const facts = world.ready as unknown as WorldFacts;
-  const bot = await startPart("bot.ts", { detail: facts });
-  const samples: Sample[] = [];
-  const latencies: number[] = [];
-  try {
-    for (let minute = 0; minute < minutes; minute += 1) {
-      latencies.push(...(await oneMinute(facts, bot, minute)));
-      await sleep(quietMs);
-      samples.push(await sampleOf(bot));
-    }
-  } finally {
-    await bot.stop();
-    await world.stop();
-  }
-  return figuresOf(samples, latencies);
+export function measure({ minutes = 30 }: BenchOptions): Promise<readonly Figure[]> {
+  return inTemporaryDirectory((directory) =>
+    withTeardown(async (t) => {
+      const cli = await builtProgram();
+      const world = await startPart("soak-world.ts", { detail: { directory, lanes: changes.lanes } });
+      t.after(world.stop);
+      const facts = world.ready as unknown as SoakFacts;
+      const sampleFile = join(directory, "sample.json");
+      const bot = await startShipped(cli, facts.configFile, {
+        SLACK_API_URL: facts.apiUrl,
+        SLACK_BOT_TOKEN: facts.botToken,
+        SLACK_SIGNING_SECRET: facts.signingSecret,
+        NODE_OPTIONS: `--expose-gc --import ${new URL("support/soak-probe.mjs", import.meta.url).href}`,
+        SOAK_SAMPLE: sampleFile,
+      });
+      t.after(bot.stop);
+      const samples: Sample[] = [];
+      const latencies: number[] = [];
+      for (let minute = 0; minute < minutes; minute += 1) {
+        const [answered] = await Promise.all([oneMinute(facts, minute), world.ask("play", changes), release(world)]);
+        latencies.push(...answered);
+        await sleep(quietMs);
+        samples.push(await sampleOf(bot, sampleFile));
+      }
+      const posts = Number(await world.ask("postsToWatchers"));
+      if (posts === 0) throw new Error("no watch posted anything");
+      return [
+        ...figuresOf(samples, latencies),
+        { name: "soak.peak-memory", value: bot.peakBytes() / 1_000_000, unit: "MB" },
+        { name: "soak.watch-posts", value: posts, unit: "messages" },
+      ];
+    }),
+  );
 }
 
-async function oneMinute(facts: WorldFacts, bot: Part, minute: number): Promise<readonly number[]> {
+async function release(world: Part): Promise<void> {
+  for (let count = 0; count < releasesPerMinute; count += 1) {
+    await world.ask("release");
+    await sleep(60_000 / releasesPerMinute);
+  }
+}
+
+async function oneMinute(facts: SoakFacts, minute: number): Promise<readonly number[]> {
   const count = perSecond * 60;
   const commands = Array.from({ length: count }, (_, index) => {
     const number = minute * count + index;
@@ -69,16 +103,15 @@ async function oneMinute(facts: WorldFacts, bot: Part, minute: number): Promise<
     return signedCommand(facts, text, number);
   });
   const wrong = (status: number): string | null => (status === 200 ? null : `HTTP ${status}`);
-  const { latencies, errors } = await openLoop({ url: String(bot.ready.url), perSecond, commands, wrong });
+  const { latencies, errors } = await openLoop({ url: facts.url, perSecond, commands, wrong });
   if (errors.length > 0) throw new Error(`${errors.length} commands were not answered, the first: ${errors[0]}`);
   return latencies;
 }
 
-async function sampleOf(bot: Part): Promise<Sample> {
-  const kinds = (await bot.ask("resources")) as Readonly<Record<string, number>>;
-  const open = Object.values(kinds).reduce((sum, count) => sum + count, 0);
-  const heapBytes = await bot.heapBytes();
-  return { heapBytes, codeBytes: (await bot.ask("codeBytes")) as number, open, kinds };
+async function sampleOf({ pid }: Shipped, file: string): Promise<Sample> {
+  await rm(file, { force: true });
+  process.kill(pid, "SIGUSR2");
+  return JSON.parse(await until({ what: "a sample", withinMs: 30_000 }, () => readFile(file, "utf8"))) as Sample;
 }
 
 function figuresOf(samples: readonly Sample[], latencies: readonly number[]): readonly Figure[] {
@@ -86,7 +119,7 @@ function figuresOf(samples: readonly Sample[], latencies: readonly number[]): re
   const growth = slope(end.map(({ heapBytes }) => heapBytes)) / 1_000;
   const ofCode = slope(end.map(({ codeBytes }) => codeBytes)) / 1_000;
   const half = Math.ceil(end.length / 2);
-  const opened = (part: readonly Sample[]): number => median(part.map(({ open }) => open));
+  const opened = (part: readonly Sample[]): number => median(part.map(({ kinds }) => totalOf(kinds)));
   const more = opened(end.slice(-half)) - opened(end.slice(0, half));
   const kinds = Object.entries(end.at(-1)?.kinds ?? {});
   return [
@@ -95,6 +128,7 @@ function figuresOf(samples: readonly Sample[], latencies: readonly number[]): re
       value: heapBytes / 1_000_000,
       unit: "MB",
     })),
+    { name: "soak.resident-growth", value: slope(end.map((one) => one.residentBytes)) / 1_000, unit: "kB/minute" },
     { name: "soak.answer-p99", value: percentile(latencies, 0.99), unit: "ms" },
     ...kinds.map(([kind, count]) => ({ name: `soak.open.${kind}`, value: count, unit: "open" })),
     { name: "soak.heap-growth.of-code", value: ofCode, unit: "kB/minute" },

@@ -83,7 +83,9 @@ export function makeLoad(slack: LocalSlack, channels: readonly string[], wait: (
     const posted = cards.next(name, (card) => card.text.includes(waits) && hasApprove(card));
     const command = `scale shop/${name} ${count % 2 === 0 ? 2 : 1} because of the hour`;
     const outcome = await slack.as(lane.asker).command(channel, "/ops", command);
-    if (!outcome.ok) throw new Error(`the command was not taken: ${JSON.stringify(outcome)}`);
+    // A command that a busy machine acknowledges late is carried out all the same.
+    if (!outcome.ok && !JSON.stringify(outcome).includes("operation_timeout"))
+      throw new Error(`the command was not taken: ${JSON.stringify(outcome)}`);
     const card = await posted;
     newest.set(name, card);
     const ended = cards.next(name, ({ ts, text }) => ts === card.ts && (isDone.test(text) || isLost.test(text)));
