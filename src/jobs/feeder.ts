@@ -1,4 +1,6 @@
 // Feeds one job pool's queue from the store: new jobs at once, and due, unclaimed jobs by a periodic sweep.
+// A new job that is due starts in this process if it can, which saves the queue's work.
+import { AsyncLocalStorage } from "node:async_hooks";
 import type { JobsOptions } from "../core/ports/jobs.ts";
 import type { Job, QueuedJob } from "../core/ports/store.ts";
 import type { HintConsumer } from "./hint-consumer.ts";
@@ -12,11 +14,11 @@ export interface FeederTimes {
   readonly sweepMs: number;
   /** A job overdue by this long is started here if a slot is free, without waiting for the queue. */
   readonly waitLimitMs: number;
-  /** Jobs due later than this stay only in the store, so that the queue stays small. */
+  /** Jobs due later than this stay only in the store, where most are dropped before their time. More than `sweepMs`. */
   readonly horizonMs: number;
 }
 
-export const defaultFeederTimes: FeederTimes = { sweepMs: 5_000, waitLimitMs: 4_000, horizonMs: 60_000 };
+export const defaultFeederTimes: FeederTimes = { sweepMs: 5_000, waitLimitMs: 4_000, horizonMs: 7_000 };
 
 const afterFaultMs = 1_000;
 const rowsAtOnce = 1_000;
@@ -34,6 +36,8 @@ export class Feeder {
   readonly #lane: JobPool;
   /** When each hint was added, so that a waiting hint is not added again at every sweep. */
   readonly #given = new Map<string, number>();
+  /** A job does not inherit the trace or the priority of the command that stored it. */
+  readonly #outside = AsyncLocalStorage.snapshot();
   #toGive: Job[] = [];
   #giving: Promise<void> | null = null;
   #nap = new AbortController();
@@ -60,17 +64,29 @@ export class Feeder {
 
   put(jobs: readonly Job[]): void {
     const { options, times } = this.#parts;
+    const now = options.clock.now();
     // The clock passed the timer: the machine slept, or the clock was set.
-    if (options.clock.now() >= this.#wakesAt) this.look();
-    const until = options.clock.now() + times.horizonMs;
-    const soon = jobs.filter(({ dueAt }) => dueAt <= until);
-    if (soon.length === 0) return;
-    this.#toGive.push(...soon);
+    if (now >= this.#wakesAt) this.look();
+    for (const job of jobs) {
+      if (job.dueAt <= now) void this.#outside(() => this.#startHere(job));
+      else if (job.dueAt <= now + times.horizonMs) this.#giveSoon(job);
+    }
+  }
+
+  async #startHere(job: Job): Promise<void> {
+    const { hintConsumer, work } = this.#parts;
+    const isStarted = work.room(this.#lane) > 0 && (await hintConsumer.start(this.#lane, job.id));
+    if (!isStarted) this.#giveSoon(job);
+  }
+
+  #giveSoon(job: Job): void {
+    this.#toGive.push(job);
     this.#giving ??= this.#giveAll();
   }
 
   /** Jobs that arrive during an add go together in the next one. */
   async #giveAll(): Promise<void> {
+    await Promise.resolve();
     while (this.#toGive.length > 0) await this.#give(this.#toGive.splice(0, rowsAtOnce));
     this.#giving = null;
   }

@@ -36,6 +36,11 @@ export class HintConsumer {
     else await (await this.#begun(pool, id))?.ended;
   }
 
+  /** Claims a job together with those of the hints. Resolves to whether it was started, and never rejects. */
+  async start(pool: JobPool, id: string): Promise<boolean> {
+    return (await this.#begun(pool, id)) !== undefined;
+  }
+
   /** Whether a hint was dropped for lack of a free slot since the last call. */
   hasMissed(pool: JobPool): boolean {
     return this.#missed.delete(pool);

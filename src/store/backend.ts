@@ -1,22 +1,29 @@
 // The transaction interface that the store's queries use, and that each database backend implements.
 import type { Database } from "./dialect.ts";
-import type { Statement } from "./worker-messages.ts";
+import type { TransactionRows } from "./row-cache.ts";
+import type { Statement, StatementResult } from "./worker-messages.ts";
 
 export interface Transaction {
   /** For the store's `committed` listener, and for clearing its cache of delegations. */
   readonly wrote: { audit: number; jobs: number; outbox: number; delegations: number };
   /** Queries whose answer is needed; they see everything that the transaction wrote before. */
   readonly database: Database;
+  /** The same for a statement in plain SQL. */
+  ask(statement: Statement): Promise<StatementResult>;
+  readonly rows: TransactionRows;
+  /** The requests that the transactions behind this one will read. */
+  waitingRequests(): readonly string[];
   /** A write whose answer nobody needs; `mustChange` of the statement holds all the same. */
   later(...statements: readonly Statement[]): void;
   /** The log's head as this transaction sees it. */
   readHead(): Promise<AuditHead>;
+  /** The backend writes the head's row once, before it commits. */
   moveHead(head: AuditHead): void;
 }
 
 export interface Writes {
   /** Durable when it resolves; when `work` throws, nothing of it stays and the error is passed on. */
-  transact<T>(work: (transaction: Transaction) => Promise<T>): Promise<T>;
+  transact<T>(work: (transaction: Transaction) => Promise<T>, request?: string): Promise<T>;
   /** Resolves when what was begun before is committed or has failed. */
   settle(): Promise<void>;
 }

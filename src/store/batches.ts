@@ -32,7 +32,8 @@ export class Batches {
 
   /** Resolves when the statements are durable. All members of a batch fail together, with those that came after. */
   add(of: { readonly statements: readonly Statement[]; readonly generation: number }): Promise<void> {
-    if (of.statements.length === 0) return Promise.resolve();
+    // A transaction without writes may have read cached rows of the batch, so it waits for that too.
+    if (of.statements.length === 0 && this.#running === null) return Promise.resolve();
     if (of.generation !== this.#generation) {
       return Promise.reject(new StoreUnavailable("what this was built on could not be written"));
     }

@@ -65,3 +65,15 @@ function driverOn(run: RunStatement): Driver {
     destroy: async () => undefined,
   };
 }
+
+/**
+ * The placeholders and parameters of `IN (…)`, for at least one value. The last is repeated up to a power of two, so that
+ * the database keeps few plans.
+ */
+export function paddedList<T extends SqlValue>(
+  values: readonly T[],
+): { readonly places: string; readonly params: readonly T[] } {
+  const length = 2 ** Math.ceil(Math.log2(values.length));
+  const params = [...values, ...values.slice(-1).flatMap((last) => Array<T>(length - values.length).fill(last))];
+  return { places: `(${params.map(() => "?").join(", ")})`, params };
+}

@@ -2,28 +2,33 @@
 import type { DigestReads, SentDigest } from "../core/ports/store.ts";
 import type { Transaction } from "./backend.ts";
 import type { Database } from "./dialect.ts";
+import { readThrough } from "./read-through.ts";
 import type { Tables } from "./tables.ts";
+
+type DigestRow = Tables["digests"];
+
+export async function readDigestIn(transaction: Transaction, userId: string): Promise<SentDigest | null> {
+  const row = await readRow(transaction, userId);
+  return row === null ? null : digestedOf(row);
+}
 
 /** Returns false if the row's revision is not the one that was read (0 for a person without a row). */
 export async function putDigest(transaction: Transaction, next: SentDigest): Promise<boolean> {
   const { userId, revision, ...body } = next;
-  const columns = { revision, quiet: next.requests.length === 0 ? 1 : 0, body: JSON.stringify(body) };
-  const db = transaction.database;
-  if (revision === 1) {
-    const put = await db
-      .insertInto("digests")
-      .values({ user_id: userId, ...columns })
-      .onConflict((conflict) => conflict.doNothing())
-      .executeTakeFirst();
-    return put.numInsertedOrUpdatedRows === 1n;
-  }
-  const put = await db
-    .updateTable("digests")
-    .set(columns)
-    .where("user_id", "=", userId)
-    .where("revision", "=", revision - 1)
-    .executeTakeFirst();
-  return put.numUpdatedRows === 1n;
+  if (((await readRow(transaction, userId))?.revision ?? 0) !== revision - 1) return false;
+  const row = { user_id: userId, revision, quiet: next.requests.length === 0 ? 1 : 0, body: JSON.stringify(body) };
+  transaction.later({
+    sql: `INSERT INTO digests (user_id, revision, quiet, body) VALUES (?, ?, ?, ?)
+      ON CONFLICT (user_id) DO UPDATE SET revision = excluded.revision, quiet = excluded.quiet, body = excluded.body`,
+    params: [userId, revision, row.quiet, row.body],
+  });
+  transaction.rows.set("digests", userId, row);
+  return true;
+}
+
+function readRow(transaction: Transaction, userId: string): Promise<DigestRow | null> {
+  const query = { sql: "SELECT * FROM digests WHERE user_id = ?", params: [userId] };
+  return readThrough(transaction, { table: "digests", id: userId, query }) as Promise<DigestRow | null>;
 }
 
 export function digestReads(database: Database): DigestReads {

@@ -2,7 +2,7 @@
 import type { RequestId } from "../core/ids.ts";
 import type { Claim, Job, JobKind, JobReads, JobRetry, QueuedJob } from "../core/ports/store.ts";
 import type { Transaction } from "./backend.ts";
-import { type Database, statementOf } from "./dialect.ts";
+import { type Database, paddedList, statementOf } from "./dialect.ts";
 import type { JobTableRow } from "./tables.ts";
 
 // The three statements that every job needs are plain SQL: building them each time took a fifth of a job's time.
@@ -23,10 +23,11 @@ export function claimJobs(
   claim: Claim & { readonly now: number },
 ): void {
   if (ids.length === 0) return;
+  const { places, params } = paddedList(ids);
   transaction.later({
     sql: `UPDATE jobs SET claimed_by = ?, claimed_until = ?
-      WHERE id IN ${placesFor(ids)} AND due_at <= ? AND (claimed_by IS NULL OR claimed_by = ? OR claimed_until <= ?)`,
-    params: [claim.by, claim.until, ...ids, claim.now, claim.by, claim.now],
+      WHERE id IN ${places} AND due_at <= ? AND (claimed_by IS NULL OR claimed_by = ? OR claimed_until <= ?)`,
+    params: [claim.by, claim.until, ...params, claim.now, claim.by, claim.now],
   });
 }
 
@@ -49,10 +50,18 @@ export async function renewJobs(
 
 export function endJobs(transaction: Transaction, ids: readonly string[], by: string): void {
   if (ids.length === 0) return;
-  transaction.later({ sql: `DELETE FROM jobs WHERE id IN ${placesFor(ids)} AND claimed_by = ?`, params: [...ids, by] });
+  const { places, params } = paddedList(ids);
+  transaction.later({ sql: `DELETE FROM jobs WHERE id IN ${places} AND claimed_by = ?`, params: [...params, by] });
 }
 
-const placesFor = (values: readonly unknown[]): string => `(${values.map(() => "?").join(", ")})`;
+/** Ranges of the primary key, since the column `request` has no index. A semicolon is the character after the colon. */
+export function dropJobs(transaction: Transaction, request: RequestId, kinds: readonly JobKind[]): void {
+  if (kinds.length === 0) return;
+  transaction.later({
+    sql: `DELETE FROM jobs WHERE claimed_by IS NULL AND (${kinds.map(() => "(id > ? AND id < ?)").join(" OR ")})`,
+    params: kinds.flatMap((kind) => [`${kind}:${request}:`, `${kind}:${request};`]),
+  });
+}
 
 export function postponeJob(
   transaction: Transaction,

@@ -37,13 +37,11 @@ export async function takeLocks(
   const mine = new Set(held.map(({ key }) => key));
   const wanted = [...new Set(keys)].filter((key) => !mine.has(key)).sort();
   if (wanted.length === 0) return null;
-  await transaction.database
-    .insertInto("locks")
-    .values(wanted.map((key) => ({ key, owner })))
-    .execute();
+  const taking = transaction.database.insertInto("locks").values(wanted.map((key) => ({ key, owner })));
+  transaction.later(statementOf(taking.compile()));
   return null;
 }
 
 export function freeLocks(transaction: Transaction, owner: RequestId): void {
-  transaction.later(statementOf(transaction.database.deleteFrom("locks").where("owner", "=", owner).compile()));
+  transaction.later({ sql: "DELETE FROM locks WHERE owner = ?", params: [owner] });
 }

@@ -73,6 +73,7 @@ export function pruneRequest(transaction: Transaction, left: PrunedRequest): voi
     .set(({ eb }) => ({ revision: eb("revision", "+", 1) }))
     .where("id", "=", left.id)
     .where("pruned", "is", null);
+  transaction.rows.set("requests", left.id, null);
   transaction.later(
     statementOf(change.compile()),
     statementOf(database.deleteFrom("request_objects").where("request_id", "=", left.id).compile()),

@@ -11,6 +11,7 @@ import type { Transaction } from "./backend.ts";
 import { type Database, statementOf } from "./dialect.ts";
 import { decryptRequest, type Encryptor, encryptRequest } from "./encryption.ts";
 import { prunedRequestReads } from "./pruned-requests.ts";
+import { insertRequestRow, type NextRequestRow, readRequestRow, updateRequestRow } from "./request-rows.ts";
 import type { RequestRow } from "./tables.ts";
 
 export function requestReads(database: Database, key: Uint8Array): RequestReads {
@@ -73,12 +74,13 @@ function unplaced(database: Database, after: Pick<Request, "createdAt" | "id"> |
   );
 }
 
+export async function readRequestIn(transaction: Transaction, id: string, key: Uint8Array): Promise<Request | null> {
+  const row = await readRequestRow(transaction, id);
+  return row === null ? null : requestOf(row, key);
+}
+
 export async function insertRequest(transaction: Transaction, request: Request, sealer: Encryptor): Promise<void> {
-  const { secret = null, ...row } = rowOf(request, sealer);
-  await transaction.database
-    .insertInto("requests")
-    .values({ ...row, secret })
-    .execute();
+  await insertRequestRow(transaction, rowOf(request, sealer));
   nameObjects(transaction, request);
 }
 
@@ -97,33 +99,21 @@ export async function replaceRequest(
   if (next.revision !== expectedRevision + 1) {
     throw new Error(`revision ${next.revision} of ${next.id} cannot follow ${expectedRevision}`);
   }
-  const { id, created_at: _, ...columns } = rowOf(next, sealer);
-  const changed = await transaction.database
-    .updateTable("requests")
-    .set(columns)
-    .where("id", "=", id)
-    .where("revision", "=", expectedRevision)
-    .executeTakeFirst();
-  if (changed.numUpdatedRows !== 1n) return false;
+  const stored = await readRequestRow(transaction, next.id);
+  if (stored?.revision !== expectedRevision) return false;
+  updateRequestRow(transaction, stored, rowOf(next, sealer));
   const isNamed = before?.revision === expectedRevision && objectsOf(before).join() === objectsOf(next).join();
-  if (!isNamed) nameObjects(transaction, next);
+  if (isNamed) return true;
+  transaction.later({ sql: "DELETE FROM request_objects WHERE request_id = ?", params: [next.id] });
+  nameObjects(transaction, next);
   return true;
 }
 
-/** Indexes the names that the `object` filter finds it by. Avoids an empty SQL list, which is not portable. */
+/** Indexes the names that the `object` filter finds it by. */
 function nameObjects(transaction: Transaction, request: Request): void {
-  const db = transaction.database;
-  const objects = objectsOf(request);
-  const named = db.deleteFrom("request_objects").where("request_id", "=", request.id);
-  const gone = objects.length === 0 ? named : named.where("object", "not in", objects);
-  transaction.later(statementOf(gone.compile()));
-  if (objects.length === 0) return;
-  const rows = objects.map((object) => ({ request_id: request.id as string, object }));
-  const names = db
-    .insertInto("request_objects")
-    .values(rows)
-    .onConflict((conflict) => conflict.doNothing());
-  transaction.later(statementOf(names.compile()));
+  const rows = objectsOf(request).map((object) => ({ request_id: request.id as string, object }));
+  if (rows.length > 0)
+    transaction.later(statementOf(transaction.database.insertInto("request_objects").values(rows).compile()));
 }
 
 function objectsOf(request: Request): string[] {
@@ -136,8 +126,7 @@ function objectsOf(request: Request): string[] {
   return [...new Set([names, outside, ofAgent, ofCaller].flat())];
 }
 
-/** Without `secret` where that is to stay as it is stored. */
-function rowOf(request: Request, sealer: Encryptor): Omit<RequestRow, "secret"> & Partial<Pick<RequestRow, "secret">> {
+function rowOf(request: Request, sealer: Encryptor): NextRequestRow {
   const { body, secret } = encryptRequest(request, sealer);
   return {
     id: request.id,
@@ -151,7 +140,6 @@ function rowOf(request: Request, sealer: Encryptor): Omit<RequestRow, "secret"> 
     created_at: request.createdAt,
     body: JSON.stringify({ ...body, plan: toStoredPlan(body.plan) }),
     ...(secret === "as-stored" ? {} : { secret: secret?.sealed ?? null }),
-    pruned: null,
   };
 }
 

@@ -13,12 +13,12 @@ import { readChanges } from "./changes.ts";
 import { putCheckMemory, putQualityHistory, readCheckMemory, readQualityHistory } from "./checks.ts";
 import { cachedDelegations, endDelegation, insertDelegation } from "./delegations.ts";
 import type { Database } from "./dialect.ts";
-import { digestReads, putDigest } from "./digests.ts";
+import { digestReads, putDigest, readDigestIn } from "./digests.ts";
 import type { Encryptor } from "./encryption.ts";
 import { grantTokenReads, grantTokensIn } from "./grant-tokens.ts";
 import { grantReads, insertGrant, replaceGrant } from "./grants.ts";
 import { incidentReads, incidentsIn } from "./incidents.ts";
-import { claimJobs, endJobs, jobReads, postponeJob, putJob, releaseJobs, renewJobs } from "./jobs.ts";
+import { claimJobs, dropJobs, endJobs, jobReads, postponeJob, putJob, releaseJobs, renewJobs } from "./jobs.ts";
 import { freeLease, takeLease } from "./leases.ts";
 import { leftoverReads, pruneLeftovers } from "./leftovers.ts";
 import { insertLink, linkReads, readLink, replaceLink } from "./links.ts";
@@ -28,12 +28,12 @@ import type { OutboxOptions } from "./outbox-marks.ts";
 import { pruneRequest } from "./pruned-requests.ts";
 import { beginPruning, endPruning, pruningReads } from "./prunings.ts";
 import { refreshTokensIn } from "./refresh-tokens.ts";
-import { insertRequest, replaceRequest, requestReads } from "./requests.ts";
+import { insertRequest, readRequestIn, replaceRequest, requestReads } from "./requests.ts";
 import { insertReview, replaceReview, reviewReads } from "./reviews.ts";
 import { rowReads, rowsIn } from "./rows.ts";
 import { runReads, runsIn, scheduleReads, schedulesIn } from "./runs.ts";
 import { markSeen } from "./seen.ts";
-import { readSetting, writeSetting } from "./settings.ts";
+import { readSetting, readSettingIn, writeSetting } from "./settings.ts";
 import { eraseExpiredSecrets, insertSignIn, replaceSignIn, signInReads } from "./sign-ins.ts";
 
 interface Wrote {
@@ -94,7 +94,7 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
   const delegations = cachedDelegations(database);
   return {
     exclusive,
-    async transact(work) {
+    async transact(work, reads) {
       const put: Job[] = [];
       const messages: OutboxMessage[] = [];
       let wrote: Transaction["wrote"] = { audit: 0, jobs: 0, outbox: 0, delegations: 0 };
@@ -104,7 +104,7 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
           const value = await work(txOn(transaction, options, { ...sealer, holder, put, messages }));
           putMessages(transaction, messages, outbox);
           return value;
-        })
+        }, reads?.request)
         // Also after a failed transaction: its commit may have been in progress when it was abandoned.
         .finally(() => {
           if (wrote.delegations > 0) delegations.forget();
@@ -151,7 +151,7 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
     requests: {
       ...reads,
       async get(id) {
-        const found = await reads.get(id);
+        const found = await readRequestIn(transaction, id, sealer.key);
         if (found !== null) read.set(id, found);
         return found;
       },
@@ -188,11 +188,12 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
       renew: (ids, claim) => renewJobs(transaction, ids, claim),
       end: async (ids, by) => endJobs(transaction, ids, by),
       postpone: async (id, by, again) => postponeJob(transaction, id, { by, again }),
+      drop: async (request, kinds) => dropJobs(transaction, request, kinds),
       release: async () => releaseJobs(transaction),
     },
     seen: { mark: (key, until) => markSeen(transaction, { key, until, now: clock.now() }) },
     settings: {
-      get: (name) => readSetting(transaction.database, name),
+      get: (name) => readSettingIn(transaction, name),
       set: async (name, value) => writeSetting(transaction, name, value),
     },
     grants: {
@@ -249,7 +250,7 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
       end: (id, at) => endDelegation(transaction, id, at),
     },
     digests: {
-      get: (userId) => digestReads(transaction.database).get(userId),
+      get: (userId) => readDigestIn(transaction, userId),
       put: (next) => putDigest(transaction, next),
     },
     leases: {
@@ -264,10 +265,9 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
 }
 
 /** Most transactions that append never ask for a request: the reads are made when they are used. */
-function lazyReads(transaction: Transaction, key: Uint8Array): ReturnType<typeof requestReads> {
+function lazyReads(transaction: Transaction, key: Uint8Array): Omit<ReturnType<typeof requestReads>, "get"> {
   const reads = () => requestReads(transaction.database, key);
   return {
-    get: (id) => reads().get(id),
     list: (filter) => reads().list(filter),
     count: (filter) => reads().count(filter),
     unplaced: (of) => reads().unplaced(of),

@@ -1,15 +1,17 @@
 // One SQLite transaction. Writes that need no result are buffered and sent with the next query that does.
 import { StoreUnavailable } from "../core/ports/store.ts";
-import { headQuery } from "./audit.ts";
+import { headQuery, movingHead } from "./audit.ts";
 import type { AuditHead } from "./backend.ts";
 import type { Batches } from "./batches.ts";
 import { type Database, databaseOn } from "./dialect.ts";
+import { type RowCache, TransactionRows } from "./row-cache.ts";
 import type { WorkerClient } from "./worker-client.ts";
 import type { Statement, StatementResult } from "./worker-messages.ts";
 
 export class Transaction {
   /** For the store's `committed` listener, and for clearing cached reads. */
   readonly wrote = { audit: 0, jobs: 0, outbox: 0, delegations: 0 };
+  readonly rows: TransactionRows;
   readonly #link: WorkerClient;
   readonly #batches: Batches;
   readonly #epoch: number;
@@ -19,9 +21,11 @@ export class Transaction {
   #over = false;
   #broken = false;
   #head: AuditHead | null;
+  #firstHead: AuditHead | null = null;
   #database: Database | null = null;
 
-  constructor(link: WorkerClient, batches: Batches, head: AuditHead | null) {
+  constructor(link: WorkerClient, batches: Batches, head: AuditHead | null, cache: RowCache) {
+    this.rows = new TransactionRows(cache);
     this.#link = link;
     this.#batches = batches;
     this.#epoch = link.epoch;
@@ -40,7 +44,7 @@ export class Transaction {
 
   /** Queries whose answer is needed; they see everything that the transaction wrote before. */
   get database(): Database {
-    this.#database ??= databaseOn((statement) => this.#ask(statement));
+    this.#database ??= databaseOn((statement) => this.ask(statement));
     return this.#database;
   }
 
@@ -57,21 +61,27 @@ export class Transaction {
   }
 
   moveHead(head: AuditHead): void {
+    this.#firstHead ??= this.#head;
     this.#head = head;
+  }
+
+  /** The rows stay cached from one transaction to the next, so nothing is read ahead. */
+  waitingRequests(): readonly string[] {
+    return [];
   }
 
   /** Ends a transaction that the database never began, and returns the statements to write. */
   close(): { readonly statements: readonly Statement[]; readonly generation: number } {
     this.#mustBeUnderWay();
     this.#over = true;
-    return { statements: this.#kept, generation: this.#generation };
+    return { statements: this.#lastWrites(), generation: this.#generation };
   }
 
   /** Durable when it resolves. */
   async commit(): Promise<null> {
     this.#mustBeUnderWay();
     this.#over = true;
-    await this.#link.send({ to: "writer", begin: false, end: "commit", statements: this.#kept });
+    await this.#link.send({ to: "writer", begin: false, end: "commit", statements: this.#lastWrites() });
     this.#open = false;
     return null;
   }
@@ -83,7 +93,7 @@ export class Transaction {
     await this.#link.send({ to: "writer", begin: false, end: "rollback", statements: [] }).catch(() => undefined);
   }
 
-  async #ask(statement: Statement): Promise<StatementResult> {
+  async ask(statement: Statement): Promise<StatementResult> {
     this.#mustBeUnderWay();
     if (!this.#open) await this.#batches.settle();
     this.#mustBeUnderWay();
@@ -99,6 +109,10 @@ export class Transaction {
     const last = results.at(-1);
     if (last === undefined) throw new Error("the database gave no result");
     return last;
+  }
+
+  #lastWrites(): readonly Statement[] {
+    return [...this.#kept, ...movingHead(this.#firstHead, this.#head)];
   }
 
   #mustBeUnderWay(): void {

@@ -3,6 +3,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { StoreUnavailable } from "../core/ports/store.ts";
 import type { AuditHead } from "./backend.ts";
 import { Batches } from "./batches.ts";
+import { RowCache } from "./row-cache.ts";
 import { Transaction } from "./transaction.ts";
 import type { WorkerClient } from "./worker-client.ts";
 
@@ -18,12 +19,12 @@ export class Writer {
   #last: Promise<void> = Promise.resolve();
   /** The log's head as the last transaction leaves it, once its batch is committed; null when it must be read. */
   #head: AuditHead | null = null;
+  /** Kept as long as the head is: no other process has the file open. */
+  readonly #rows = new RowCache();
 
   constructor(link: WorkerClient) {
     this.#link = link;
-    this.#batches = new Batches(link, () => {
-      this.#head = null;
-    });
+    this.#batches = new Batches(link, () => this.#forget());
   }
 
   async transact<T>(work: (transaction: Transaction) => Promise<T>): Promise<T> {
@@ -32,15 +33,16 @@ export class Writer {
     let committed: Promise<void> | null = null;
     let value: T;
     const mark = { over: false };
-    const transaction = new Transaction(this.#link, this.#batches, this.#head);
+    const transaction = new Transaction(this.#link, this.#batches, this.#head, this.#rows);
     try {
       value = await this.#inside.run(mark, () => work(transaction));
       mark.over = true;
       committed = transaction.isOpen ? await transaction.commit() : this.#batches.add(transaction.close());
       this.#head = transaction.head;
+      transaction.rows.share();
     } catch (error) {
       await transaction.rollBack();
-      if (error instanceof StoreUnavailable || transaction.isOpen) this.#head = null;
+      if (error instanceof StoreUnavailable || transaction.isOpen) this.#forget();
       throw error;
     } finally {
       mark.over = true;
@@ -69,6 +71,11 @@ export class Writer {
     } finally {
       leave();
     }
+  }
+
+  #forget(): void {
+    this.#head = null;
+    this.#rows.clear();
   }
 
   async #enter(): Promise<() => void> {

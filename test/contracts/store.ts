@@ -23,6 +23,7 @@ import {
   sampleRequest,
   sampleReview,
 } from "../store/samples.ts";
+import { cachedRowRules } from "./cached-rows.ts";
 import { incidentRules } from "./incidents.ts";
 import { leftoverRules } from "./leftovers.ts";
 
@@ -37,6 +38,7 @@ export function storeContract(name: string, open: OpenForTest): void {
     });
   const now = manualClock().now();
   leftoverRules(rule);
+  cachedRowRules(rule);
   incidentRules(rule);
 
   rule("digests of checks are bounded in number and age, and people's never push out an account's", async (store) => {

@@ -48,7 +48,7 @@ test("work that is done in the same round as a cut one is not acknowledged eithe
   const second = store.transact(async (tx) => {
     await tx.requests.get(requestId("1"));
     proxy.cut();
-    await tx.requests.get(requestId("1"));
+    await tx.requests.get(requestId("2"));
   });
   const settled = await Promise.allSettled([first, second]);
   assert.deepEqual(

@@ -31,7 +31,7 @@ export function measuredStore(store: Store, metrics: Metrics, stopwatch: Stopwat
         metrics.count("countersign_outbox_dropped_total");
       },
     },
-    async transact(work) {
+    async transact(work, reads) {
       const from = stopwatch();
       let records: AuditRecord[] = [];
       try {
@@ -39,7 +39,7 @@ export function measuredStore(store: Store, metrics: Metrics, stopwatch: Stopwat
           // Reset for each attempt: the records of an earlier one were rolled back.
           records = [];
           return work(noting(tx, records));
-        });
+        }, reads);
         metrics.observe("countersign_commit_seconds", (stopwatch() - from) / 1_000);
         for (const record of records) count(metrics, record);
         watch.committed?.();

@@ -54,7 +54,9 @@ function digests(
 ): readonly Effect[] {
   const asked = [before, next].some((request) => (request.asked?.userIds.length ?? 0) > 0);
   const isShown = effects.some((effect) => effect.kind === "card" || effect.kind === "ask");
-  return asked && isShown ? [digestJob(next, now)] : [];
+  // They list only requests that wait for votes.
+  const waits = [before, next].some(({ state }) => state === "pending");
+  return asked && isShown && waits ? [digestJob(next, now)] : [];
 }
 
 function stepOpen(request: Request, event: LifecycleEvent, context: LifecycleContext): Stepped | Refusal {

@@ -20,7 +20,7 @@ import type { IncidentReads, IncidentWrites } from "./incidents.ts";
 import type { LeftoverReads, PrunedRequest, PrunedRequestReads, PruningReads } from "./pruning.ts";
 import type { RowReads, RowWrites } from "./rows.ts";
 import type { RunReads, RunWrites, ScheduleReads } from "./runbooks.ts";
-import type { Claim, Job, JobReads, JobRetry } from "./stored-jobs.ts";
+import type { Claim, Job, JobKind, JobReads, JobRetry } from "./stored-jobs.ts";
 
 /**
  * Transactions run one after another and are durable when `transact` resolves (synchronous=FULL): a kill at any moment
@@ -28,7 +28,8 @@ import type { Claim, Job, JobReads, JobRetry } from "./stored-jobs.ts";
  * `StoreUnavailable` when the disk is full, read-only, gone or hangs past the deadline; then nothing was promised.
  */
 export interface Store {
-  transact<T>(work: (tx: Tx) => Promise<T>): Promise<T>;
+  /** `reads` names a request that the work will read, so that one query can serve several waiting transactions. */
+  transact<T>(work: (tx: Tx) => Promise<T>, reads?: { readonly request: RequestId }): Promise<T>;
   /** No other process can have it open, so anything that another runner held is stale. */
   readonly exclusive: boolean;
   /** Reads outside a transaction; each sees the last commit. */
@@ -110,6 +111,8 @@ export interface Tx {
     end(ids: readonly string[], by: string): Promise<void>;
     /** Releases the job and makes it due again at that time, unless another runner has claimed it since. */
     postpone(id: string, by: string, again: JobRetry): Promise<void>;
+    /** Deletes the request's unclaimed jobs of these kinds. Finds them by their ids, which begin with `KIND:REQUEST:`. */
+    drop(request: RequestId, kinds: readonly JobKind[]): Promise<void>;
     /** Releases all claims. Safe only if no other process can be running. */
     release(): Promise<void>;
   };

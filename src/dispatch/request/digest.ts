@@ -37,15 +37,20 @@ export async function updateDigests(deps: Deps, job: Job): Promise<undefined | {
   const shown = (await deps.store.digests.loud()).filter((one) => one.requests.includes(request.id));
   const userIds = new Set([...waitsFor, ...shown.map((one) => one.userId)]);
   if (userIds.size === 0) return undefined;
-  const isCurrent = await deps.store.transact(async (tx) => {
-    // Another job, perhaps of another replica, may have shown a later state already.
-    if ((await tx.requests.get(request.id))?.revision !== request.revision && mayWait(request)) return false;
-    let pending: Promise<readonly Request[]> | undefined;
-    const others = (): Promise<readonly Request[]> => (pending ??= publicPending(tx));
-    for (const userId of userIds)
-      await updateDigest(deps, tx, { userId, request, waits: waitsFor.includes(userId), others });
-    return true;
-  });
+  const isCurrent = await deps.store.transact(
+    async (tx) => {
+      // Another job, perhaps of another replica, may have shown a later state already.
+      if ((await tx.requests.get(request.id))?.revision !== request.revision && mayWait(request)) return false;
+      let pending: Promise<readonly Request[]> | undefined;
+      const others = (): Promise<readonly Request[]> => (pending ??= publicPending(tx));
+      // Read together, in one round trip to the database.
+      await Promise.all([...userIds].map((userId) => tx.digests.get(userId)));
+      for (const userId of userIds)
+        await updateDigest(deps, tx, { userId, request, waits: waitsFor.includes(userId), others });
+      return true;
+    },
+    { request: request.id },
+  );
   deps.nudge();
   return isCurrent ? undefined : { againAt: deps.clock.now() };
 }

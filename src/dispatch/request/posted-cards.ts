@@ -25,6 +25,7 @@ async function recordCardPosition(deps: Deps, request: Request, { ts }: SentMess
       request.id,
       { kind: "posted", cardTs: ts },
       {
+        known: request,
         also: async (tx, next) => {
           if (next.state === "pending") await scheduleNotifications(tx, next, deps.clock.now());
           return null;

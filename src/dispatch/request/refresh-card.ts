@@ -14,13 +14,16 @@ export async function refreshCard(deps: RefreshCardDeps, request: Request, progr
   if (isApprovedWithRun(request)) return;
   if (progress === null && request.state !== "pending" && request.state !== "planned") return;
   const missing = progress === null ? (await cardStatus(deps, request)).missing : undefined;
-  await deps.store.transact(async (tx) => {
-    const now = await tx.requests.get(request.id);
-    if (now === null) return;
-    // A heartbeat may have come between: progress is shown on the request as it is, so that it is not lost.
-    const isCurrent = progress === null ? now.revision === request.revision : now.state === request.state;
-    if (!isCurrent) return;
-    const halted = await haltFor(tx, now.requester);
-    await tx.outbox.put(stepCardOf(deps, now, { halted, progress, missing }));
-  });
+  await deps.store.transact(
+    async (tx) => {
+      const now = await tx.requests.get(request.id);
+      if (now === null) return;
+      // A heartbeat may have come between: progress is shown on the request as it is, so that it is not lost.
+      const isCurrent = progress === null ? now.revision === request.revision : now.state === request.state;
+      if (!isCurrent) return;
+      const halted = await haltFor(tx, now.requester);
+      await tx.outbox.put(stepCardOf(deps, now, { halted, progress, missing }));
+    },
+    { request: request.id },
+  );
 }

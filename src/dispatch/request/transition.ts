@@ -5,7 +5,7 @@ import { stepThrough } from "../../approvals/lifecycle/step-through.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
-import type { Request } from "../../core/records/request.ts";
+import { isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { prunedRefusal } from "../../core/verbs/find-request.ts";
@@ -26,6 +26,8 @@ import { refreshCard } from "./refresh-card.ts";
 export interface TransitionOptions {
   /** Also looked up, besides those who voted. */
   readonly byUserId?: string;
+  /** The request as the caller has just read it. It only says whom to look up: the transaction reads it again. */
+  readonly known?: Request;
   /** More work for the same transaction, after the transition. A refusal takes all of it back. */
   readonly also?: (tx: Tx, request: Request) => Promise<Refusal | null>;
   /** Further events for the same transaction, as far as they are not refused. None of them may count votes. */
@@ -51,7 +53,7 @@ export async function transition(
   options: TransitionOptions = {},
 ): Promise<Request | Refusal> {
   for (let round = 1; round <= maxRounds; round += 1) {
-    const looked = counting.has(event.kind) ? await lookedAt(deps, id, options) : null;
+    const looked = counting.has(event.kind) ? await lookedAt(deps, id, options, round) : null;
     if (looked === "not-there") return notThere(deps, id);
     // No vote is discounted because the directory was down for a moment.
     if (looked !== null && looked.unknown !== null) return looked.unknown;
@@ -74,9 +76,10 @@ export async function transition(
 async function lookedAt(
   { store, people }: Deps,
   id: RequestId,
-  { byUserId }: TransitionOptions,
+  { byUserId, known }: TransitionOptions,
+  round: number,
 ): Promise<VoterLookup | "not-there"> {
-  const before = await store.requests.get(id);
+  const before = (round === 1 ? known : undefined) ?? (await store.requests.get(id));
   return before === null ? "not-there" : lookUpVoters(people, before, byUserId);
 }
 
@@ -92,34 +95,38 @@ async function stepStored(
   id: RequestId,
   { event, options, looked }: Step,
 ): Promise<Stepped | Refusal | "look-again" | "not-there"> {
-  return deps.store.transact(async (tx) => {
-    // Read together, in one round trip to the database.
-    const [request, ofAll] = await Promise.all([tx.requests.get(id), tx.settings.get("halted")]);
-    if (request === null) return "not-there";
-    if (looked !== null && votersOf(request).some((userId) => !looked.userIds.has(userId))) return "look-again";
-    const halt = request.requester.agent === undefined ? ofAll : await haltFor(tx, request.requester);
-    const context: LifecycleContext = {
-      now: deps.clock.now(),
-      eligibilities: looked?.eligibilities ?? new Map(),
-      halted: halt !== null,
-      halt: haltKindOf(halt),
-    };
-    const next = stepThrough(request, [event, ...(options.followedBy ?? [])], context);
-    if (isRefusal(next)) return next;
-    const refusal = (await options.also?.(tx, next.request)) ?? null;
-    if (refusal !== null) return refusal;
-    if (!(await tx.requests.replace(next.request, request.revision)))
-      throw new Error(`request ${id} changed within its own transaction`);
-    await onTransition(deps, tx, next.request);
-    await syncTemporaryChange(deps, tx, next.request);
-    await stopSyncLater(tx, next.request, context.now);
-    await scheduleCheck(tx, next.request, context.now);
-    if (event.kind === "replanned" && next.request.version !== request.version)
-      await tx.outbox.put(replacedCardOf(request, event.changed));
-    await writeEffects(deps, tx, next.request, next.effects);
-    await syncAutoUndo(deps, tx, next.request);
-    return next;
-  });
+  return deps.store.transact(
+    async (tx) => {
+      // Read together, in one round trip to the database.
+      const [request, ofAll] = await Promise.all([tx.requests.get(id), tx.settings.get("halted")]);
+      if (request === null) return "not-there";
+      if (looked !== null && votersOf(request).some((userId) => !looked.userIds.has(userId))) return "look-again";
+      const halt = request.requester.agent === undefined ? ofAll : await haltFor(tx, request.requester);
+      const context: LifecycleContext = {
+        now: deps.clock.now(),
+        eligibilities: looked?.eligibilities ?? new Map(),
+        halted: halt !== null,
+        halt: haltKindOf(halt),
+      };
+      const next = stepThrough(request, [event, ...(options.followedBy ?? [])], context);
+      if (isRefusal(next)) return next;
+      const refusal = (await options.also?.(tx, next.request)) ?? null;
+      if (refusal !== null) return refusal;
+      if (!(await tx.requests.replace(next.request, request.revision)))
+        throw new Error(`request ${id} changed within its own transaction`);
+      await onTransition(deps, tx, next.request);
+      await syncTemporaryChange(deps, tx, next.request);
+      await stopSyncLater(tx, next.request, context.now);
+      await scheduleCheck(tx, next.request, context.now);
+      if (event.kind === "replanned" && next.request.version !== request.version)
+        await tx.outbox.put(replacedCardOf(request, event.changed));
+      await writeEffects(deps, tx, next.request, next.effects);
+      await syncAutoUndo(deps, tx, next.request);
+      if (isOver(next.request)) await tx.jobs.drop(id, ["remind", "expire", "recover"]);
+      return next;
+    },
+    { request: id },
+  );
 }
 
 /** Writes the effects of a transition in their order: audit records, jobs, locks and messages. */

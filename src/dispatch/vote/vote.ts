@@ -229,6 +229,7 @@ async function cast(deps: Deps, { voter, request, input, proof }: VoteAttempt): 
     ...(proof === undefined ? {} : { stepUp: proof }),
   } as const;
   return transition(deps, request.id, event, {
+    known: request,
     byUserId: voter.account.userId,
     also: (tx) => checkFirstDelivery(tx, input.origin.deliveryKey, deps.clock),
   });

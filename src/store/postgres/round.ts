@@ -1,10 +1,12 @@
 // One PostgreSQL transaction (a round), in which several units of work run in turn and are committed together.
 import type { PoolClient } from "pg";
 import { StoreUnavailable } from "../../core/ports/store.ts";
+import { movingHead } from "../audit.ts";
 import type { AuditHead } from "../backend.ts";
+import { RowCache } from "../row-cache.ts";
 import type { Statement, StatementResult } from "../worker-messages.ts";
 import { faultOf } from "./faults.ts";
-import { command, corked, send } from "./send.ts";
+import { command, send } from "./send.ts";
 
 /** The facts that show afterwards whether a round was committed. */
 export interface CommitEvidence {
@@ -26,14 +28,21 @@ export const beginWrite: readonly Statement[] = [
   lockAuditHead,
 ];
 
+const setSavepoint = command("SAVEPOINT round");
+const backToSavepoint = command("ROLLBACK TO SAVEPOINT round");
+
 export class Round {
+  /** Valid only in this round: once it ends, another replica may write. */
+  readonly rows = new RowCache();
   readonly #client: PoolClient;
   readonly #where: string;
   readonly #transaction: string;
   readonly #began: AuditHead;
   #head: AuditHead;
   #pending: Statement[] = [];
-  #isUntouched = true;
+  #hasWrites = false;
+  /** The writes of the work that finished since the round's one savepoint; null before it is set. */
+  #sinceSavepoint: Statement[] | null = null;
   #isGivenUp = false;
   #isLost = false;
   #why: Error | null = null;
@@ -61,11 +70,6 @@ export class Round {
     return this.#head;
   }
 
-  /** Nothing was read or written in it yet, so a failure can roll it all back without losing other work. */
-  get isUntouched(): boolean {
-    return this.#isUntouched;
-  }
-
   /** It was rolled back as a whole, and its connection is still usable. */
   get isGivenUp(): boolean {
     return this.#isGivenUp;
@@ -87,16 +91,36 @@ export class Round {
     return { transaction: this.#transaction, record };
   }
 
-  keepHead(head: AuditHead): void {
-    this.#head = head;
+  /** Called before a unit of work sends its first statement, so that `takeBack` can spare the work before it. */
+  enter(): void {
+    if (!this.#hasWrites || this.#sinceSavepoint !== null) return;
+    this.#pending.push(setSavepoint);
+    this.#sinceSavepoint = [];
+  }
+
+  /** Adds a finished unit of work. Its `unsent` writes go with the next send, and their failure fails the round. */
+  keep(work: {
+    readonly sent: readonly Statement[];
+    readonly unsent: readonly Statement[];
+    readonly head: AuditHead;
+  }): void {
+    const writes = [...work.sent, ...work.unsent];
+    this.#hasWrites ||= writes.length > 0;
+    this.#sinceSavepoint?.push(...writes);
+    this.#pending.push(...work.unsent);
+    this.#head = work.head;
   }
 
   /**
-   * Buffers the statements of work that read nothing. They go with the next send, and their failure fails the round.
+   * Takes back what a failed unit of work has sent. The writes of the others are sent again: they find the same rows,
+   * since the round holds the write lock throughout. Never throws: a round that cannot be rolled back is lost.
    */
-  later(statements: readonly Statement[]): void {
-    if (statements.length > 0) this.#isUntouched = false;
-    this.#pending.push(...statements);
+  async takeBack(): Promise<void> {
+    this.#isGivenUp = this.#sinceSavepoint === null;
+    this.#pending = this.#sinceSavepoint === null ? [command("ROLLBACK")] : [backToSavepoint, ...this.#sinceSavepoint];
+    await this.send([]).catch(() => {
+      this.#isLost = true;
+    });
   }
 
   /** Throws `StoreUnavailable`, or an Error for a fault of ours. */
@@ -104,11 +128,8 @@ export class Round {
     if (this.#isLost) throw new StoreUnavailable("what came before it in the same transaction could not be written");
     const pending = this.#pending;
     this.#pending = [];
-    this.#isUntouched = false;
     // One after the other on the wire, without waiting in between.
-    const [before, mine] = await corked(this.#client, () =>
-      Promise.allSettled([send(this.#client, pending), send(this.#client, statements)]),
-    );
+    const [before, mine] = await Promise.allSettled([send(this.#client, pending), send(this.#client, statements)]);
     if (before.status === "rejected") {
       this.#isLost = true;
       this.#why = faultOf(before.reason, this.#where);
@@ -125,14 +146,6 @@ export class Round {
     throw fault;
   }
 
-  /** Rolls back a round whose only work failed. Never throws: a round that cannot be rolled back is lost. */
-  async giveUp(): Promise<void> {
-    this.#isGivenUp = true;
-    await this.send([command("ROLLBACK")]).catch(() => {
-      this.#isLost = true;
-    });
-  }
-
   /** Durable when it resolves. If it throws, the outcome is unknown. */
   async commit(): Promise<void> {
     await this.send([command("COMMIT")]);
@@ -140,6 +153,7 @@ export class Round {
 
   /** Sends everything but the commit, so that row counts are checked before it. */
   async settle(): Promise<void> {
+    this.#pending.push(...movingHead(this.#began, this.#head));
     if (this.#pending.length > 0) await this.send([]);
   }
 }

@@ -27,7 +27,8 @@ function preparedOf(sql: string): { readonly text: string; readonly name?: strin
  * Throws the first error, or `Conflict`.
  */
 export async function send(client: Client, statements: readonly Statement[]): Promise<readonly StatementResult[]> {
-  const settled = await corked(client, () => Promise.allSettled(statements.map((one) => sendOne(client, one))));
+  corkForTick(client);
+  const settled = await Promise.allSettled(statements.map((one) => sendOne(client, one)));
   return settled.map((one, index) => {
     if (one.status === "rejected") throw one.reason;
     const { mustChange, sql } = statements[index] ?? {};
@@ -37,14 +38,10 @@ export async function send(client: Client, statements: readonly Statement[]): Pr
   });
 }
 
-/** Corks the socket so that the statements leave in one write. pg would write each separately. */
-export function corked<T>({ connection: { stream } }: Pick<Client, "connection">, sending: () => T): T {
+/** All that is sent before this tick ends leaves in one write. pg would write each statement separately. */
+function corkForTick({ connection: { stream } }: Pick<Client, "connection">): void {
   stream.cork();
-  try {
-    return sending();
-  } finally {
-    stream.uncork();
-  }
+  process.nextTick(() => stream.uncork());
 }
 
 export async function sendOne(client: Pick<Client, "query">, { sql, params }: Statement): Promise<StatementResult> {

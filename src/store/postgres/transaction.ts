@@ -1,40 +1,50 @@
-// One unit of work in a shared PostgreSQL transaction (a round).
-// On failure it rolls back to its own savepoint, or rolls back the round if it was the first in it.
+// One unit of work in a shared PostgreSQL transaction (a round). If it fails, the round takes back only its writes.
 import { StoreUnavailable } from "../../core/ports/store.ts";
 import type { AuditHead, Transaction } from "../backend.ts";
 import { type Database, databaseOn } from "../dialect.ts";
+import { TransactionRows } from "../row-cache.ts";
 import type { Statement, StatementResult } from "../worker-messages.ts";
 import { postgres } from "./dialect.ts";
 import type { Round } from "./round.ts";
-import { command } from "./send.ts";
 
-const enter = command("SAVEPOINT work");
-const leave = command("RELEASE SAVEPOINT work");
-const takeBack = command("ROLLBACK TO SAVEPOINT work");
+const isWrite = ({ sql }: Statement): boolean => !/^select\b/i.test(sql);
 
 export class UnitOfWork implements Transaction {
   readonly wrote = { audit: 0, jobs: 0, outbox: 0, delegations: 0 };
+  readonly rows: TransactionRows;
+  readonly waitingRequests: () => readonly string[];
   readonly #round: Round;
-  #kept: Statement[] = [];
-  #entered: "not" | "alone" | "savepoint" = "not";
+  #unsent: Statement[] = [];
+  /** The writes that it has sent. */
+  readonly #sent: Statement[] = [];
+  readonly #answers: Promise<unknown>[] = [];
   #over = false;
   #broken = false;
   #head: AuditHead;
   #database: Database | null = null;
 
-  constructor(round: Round) {
+  constructor(round: Round, waitingRequests: () => readonly string[]) {
     this.#round = round;
     this.#head = round.head;
+    this.rows = new TransactionRows(round.rows);
+    this.waitingRequests = waitingRequests;
   }
 
   get database(): Database {
-    this.#database ??= databaseOn((statement) => this.#ask(statement), postgres);
+    this.#database ??= databaseOn((statement) => this.ask(statement), postgres);
     return this.#database;
   }
 
   later(...statements: readonly Statement[]): void {
     this.#mustBeUnderWay();
-    this.#kept.push(...statements);
+    this.#unsent.push(...statements);
+  }
+
+  async ask(statement: Statement): Promise<StatementResult> {
+    this.later(statement);
+    const last = (await this.#send()).at(-1);
+    if (last === undefined) throw new Error("the database gave no result");
+    return last;
   }
 
   /** The round holds the head's row: nobody else moves it. */
@@ -46,42 +56,34 @@ export class UnitOfWork implements Transaction {
     this.#head = head;
   }
 
-  /** Sends the buffered statements, or hands them to the round if nothing was read. Only the commit remains. */
+  /** Sends the buffered writes, or hands them to the round if it has asked nothing. Only the commit remains. */
   async finish(): Promise<void> {
     this.#mustBeUnderWay();
     this.#over = true;
-    if (this.#entered === "not") this.#round.later(this.#kept);
-    else if (this.#entered === "savepoint") await this.#round.send([...this.#kept, leave]);
-    else if (this.#kept.length > 0) await this.#round.send(this.#kept);
-    this.#round.keepHead(this.#head);
+    if (this.#answers.length > 0 && this.#unsent.length > 0) await this.#send();
+    this.#round.keep({ sent: this.#sent, unsent: this.#unsent, head: this.#head });
+    this.rows.share();
   }
 
   /** Never throws: if the work cannot be rolled back, the whole round is lost. */
   async rollBack(): Promise<void> {
     this.#over = true;
-    if (this.#entered === "not" || this.#round.isLost) return;
-    if (this.#entered === "alone") await this.#round.giveUp();
-    else await this.#round.send([takeBack, leave]).catch(() => undefined);
+    // A query that is still under way may yet fail, and abort the transaction.
+    await Promise.allSettled(this.#answers);
+    if (!this.#round.isLost && (this.#broken || this.#sent.length > 0)) await this.#round.takeBack();
   }
 
-  async #ask(statement: Statement): Promise<StatementResult> {
-    this.#mustBeUnderWay();
-    const statements = [...this.#opening(), ...this.#kept, statement];
-    this.#kept = [];
-    try {
-      const last = (await this.#round.send(statements)).at(-1);
-      if (last === undefined) throw new Error("the database gave no result");
-      return last;
-    } catch (error) {
+  #send(): Promise<readonly StatementResult[]> {
+    const statements = this.#unsent;
+    this.#unsent = [];
+    this.#round.enter();
+    this.#sent.push(...statements.filter(isWrite));
+    const answer = this.#round.send(statements).catch((error: unknown) => {
       this.#broken = true;
       throw error;
-    }
-  }
-
-  #opening(): readonly Statement[] {
-    if (this.#entered !== "not") return [];
-    this.#entered = this.#round.isUntouched ? "alone" : "savepoint";
-    return this.#entered === "alone" ? [] : [enter];
+    });
+    this.#answers.push(answer);
+    return answer;
   }
 
   #mustBeUnderWay(): void {

@@ -29,6 +29,8 @@ interface Waiting {
   /** Does the work, and returns a function to call once it is durable. */
   readonly run: (transaction: Transaction) => Promise<() => void>;
   readonly fail: (error: unknown) => void;
+  /** The request that it will read. */
+  readonly request: string | undefined;
 }
 
 interface Done extends Pick<Waiting, "fail"> {
@@ -46,7 +48,7 @@ export class WriteQueue implements Writes {
     this.#options = options;
   }
 
-  transact<T>(work: (transaction: Transaction) => Promise<T>): Promise<T> {
+  transact<T>(work: (transaction: Transaction) => Promise<T>, request?: string): Promise<T> {
     if (this.#inside.getStore()?.over === false)
       return Promise.reject(new Error("a transaction was asked for inside a transaction"));
     // The work runs when the queue reaches it, in its caller's async context.
@@ -61,7 +63,7 @@ export class WriteQueue implements Writes {
           mark.over = true;
         }
       };
-      this.#waiting.push({ run, fail: reject });
+      this.#waiting.push({ run, fail: reject, request });
       this.#running ??= this.#run();
     });
   }
@@ -112,7 +114,9 @@ export class WriteQueue implements Writes {
     for (let count = 0; count < maxWorks && !round.isLost && !round.isGivenUp; count += 1) {
       const next = this.#waiting.shift();
       if (next === undefined) break;
-      const work = new UnitOfWork(round);
+      const work = new UnitOfWork(round, () =>
+        this.#waiting.slice(0, maxWorks).flatMap(({ request }) => request ?? []),
+      );
       try {
         const settle = await next.run(work);
         await work.finish();

@@ -1,0 +1,88 @@
+// The store's contract for transactions that share a commit and the rows that they have read.
+import assert from "node:assert/strict";
+import type { Store, Tx } from "../../src/core/ports/store.ts";
+import { requestId, sampleEvent, sampleRequest } from "../store/samples.ts";
+
+type Rule = (text: string, check: (store: Store) => Promise<void>) => void;
+
+async function revise(tx: Tx, says: string): Promise<void> {
+  const before = await tx.requests.get(sampleRequest().id);
+  assert.ok(before !== null);
+  const next = { ...before, says: `${before.says}${says}`, revision: before.revision + 1 };
+  assert.equal(await tx.requests.replace(next, before.revision), true);
+  await tx.settings.set("halted", says);
+  await tx.audit.append(sampleEvent());
+}
+
+export function cachedRowRules(rule: Rule): void {
+  rule("work that fails among others takes back its own writes, and none of theirs", async (store) => {
+    const { id } = sampleRequest();
+    await store.transact((tx) => tx.requests.insert({ ...sampleRequest(), says: "" }));
+    const works = "a B c d E F g".split(" ").map((name, index) =>
+      store.transact(
+        async (tx) => {
+          await revise(tx, name);
+          // Some send their writes before they end.
+          if (index !== 2 && index !== 5) assert.equal(await tx.seen.mark(name, 2 ** 50), true);
+          if (name === name.toUpperCase()) throw new Error(name);
+        },
+        { request: id },
+      ),
+    );
+    const failed = (await Promise.allSettled(works)).flatMap((one) =>
+      one.status === "rejected" ? one.reason.message : [],
+    );
+    assert.deepEqual(failed, ["B", "E", "F"]);
+    assert.equal((await store.requests.get(id))?.says, "acdg");
+    assert.equal((await store.audit.head())?.seq, 3);
+    const marks = await store.transact((tx) =>
+      Promise.all(["a", "B", "d", "E"].map((key) => tx.seen.mark(key, 2 ** 50))),
+    );
+    assert.deepEqual(marks, [false, true, false, true]);
+  });
+
+  rule("a statement that the database refuses fails only the work that asked", async (store) => {
+    await store.transact((tx) => tx.requests.insert({ ...sampleRequest(), says: "" }));
+    const settled = await Promise.allSettled([
+      store.transact((tx) => revise(tx, "a")),
+      store.transact((tx) => tx.seen.mark("b", 2 ** 50).then(() => revise(tx, "b"))),
+      store.transact((tx) => tx.requests.insert(sampleRequest())),
+      store.transact((tx) => revise(tx, "c")),
+    ]);
+    assert.deepEqual(
+      settled.map(({ status }) => status),
+      ["fulfilled", "fulfilled", "rejected", "fulfilled"],
+    );
+    assert.equal((await store.requests.get(sampleRequest().id))?.says, "abc");
+  });
+
+  rule("what a transaction reads of another one is durable before it returns", async (store) => {
+    await store.transact((tx) => tx.settings.get("halted"));
+    const setting = store.transact((tx) => tx.settings.set("halted", "yes"));
+    let isDurable = false;
+    void setting.then(() => {
+      isDurable = true;
+    });
+    assert.equal(await store.transact((tx) => tx.settings.get("halted")), "yes");
+    await new Promise((resolve) => process.nextTick(resolve));
+    assert.equal(isDurable, true);
+  });
+
+  rule("a request's jobs are dropped by kind, but not those that run, and not another request's", async (store) => {
+    const [mine, other] = [requestId("1"), requestId("2")];
+    const jobs = [
+      { id: `remind:${mine}:1:1`, kind: "remind", request: mine },
+      { id: `remind:${mine}:1:2`, kind: "remind", request: mine },
+      { id: `expire:${mine}:1:5`, kind: "expire", request: mine },
+      { id: `digest:${mine}:4`, kind: "digest", request: mine },
+      { id: `remind:${other}:1:1`, kind: "remind", request: other },
+    ] as const;
+    await store.transact(async (tx) => {
+      for (const job of jobs) await tx.jobs.put({ ...job, dueAt: 1 });
+      await tx.jobs.claim([jobs[0].id], { by: "runner", until: 9, now: 1 });
+      await tx.jobs.drop(mine, ["remind", "expire"]);
+    });
+    const left = (await store.jobs.due(1, 10)).map(({ id }) => id);
+    assert.deepEqual(left, [jobs[3].id, jobs[0].id, jobs[4].id]);
+  });
+}
