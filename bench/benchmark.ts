@@ -28,7 +28,8 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "start-up",
-    summary: "process start to first acknowledgement against bare Bolt; idle memory against the bare imports",
+    hasGuard: true,
+    summary: "the shipped program's start and idle memory, against bare Bolt and release 886f920",
     load: async () => (await import("./start-up.ts")).measure,
   },
   {

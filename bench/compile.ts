@@ -1,9 +1,11 @@
 // Compiles the benchmarked processes and builds the published package, so that type stripping is not measured.
 import { execFile } from "node:child_process";
-import { copyFileSync, globSync, statSync } from "node:fs";
+import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { build } from "../deploy/build.ts";
 import { bundle, workers } from "../deploy/bundle.ts";
+import { isUpToDate, lastBuilt } from "../deploy/up-to-date.ts";
 
 const root = join(import.meta.dirname, "..");
 
@@ -19,7 +21,7 @@ export async function compileBench(): Promise<string> {
 /** Where the measured bot is as the published package has it: `src/bot.js`, with everything that it needs. */
 export async function packageBot(): Promise<string> {
   const tree = join(root, ".countersign", "package");
-  if (isUpToDate(".countersign/package/package.json")) return tree;
+  if (isUpToDate(root, ".countersign/package/package.json", ["bench/support/*.ts"])) return tree;
   await bundle([{ in: "bench/support/bot.ts", out: "src/bot" }, ...workers], tree);
   copyFileSync(join(root, "package.json"), join(tree, "package.json"));
   return tree;
@@ -27,17 +29,6 @@ export async function packageBot(): Promise<string> {
 
 /** The `countersign` program as the package has it. `npm ci` builds one, which is taken unless a source is newer. */
 export async function builtProgram(): Promise<string> {
-  if (isUpToDate("dist/src/cli.js")) return join(root, "dist", "src", "cli.js");
-  const tree = join(root, ".countersign", "program");
-  await bundle([{ in: "src/cli.ts", out: "src/cli" }, ...workers], join(tree, "dist"));
-  copyFileSync(join(root, "package.json"), join(tree, "package.json"));
-  return join(tree, "dist", "src", "cli.js");
-}
-
-/** A bundle takes most of a minute, and several benchmarks need the same one. */
-function isUpToDate(built: string): boolean {
-  const changedAt = (file: string) => statSync(join(root, file), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  const builtAt = changedAt(built);
-  const sources = globSync(["{src,demo,deploy,bench/support}/**/*.ts", "package-lock.json"], { cwd: root });
-  return sources.every((file) => changedAt(file) < builtAt);
+  if (!isUpToDate(root, join("dist", lastBuilt))) await build(join(root, "dist"));
+  return join(root, "dist", "src", "cli.js");
 }

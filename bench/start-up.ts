@@ -1,104 +1,109 @@
-// Measures start-up to the first acknowledgement against plain Bolt, and idle memory against the imports alone.
+// Measures the shipped program's start and idle memory, against bare Bolt and against a past release.
+import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { programOf } from "../test/released/program.ts";
+import { releaseIn } from "../test/released/releases.ts";
 import type { BenchOptions } from "./benchmark.ts";
-import { compileBench, packageBot } from "./compile.ts";
+import { builtProgram, compileBench } from "./compile.ts";
 import { atMost, type Figure } from "./figure.ts";
 import { openLoop } from "./open-loop.ts";
 import { signedCommand } from "./signed-command.ts";
 import { median, medianRatio } from "./statistics.ts";
-import { type Part, startPart } from "./support/start-part.ts";
+import { startPart } from "./support/start-part.ts";
+import { type Started, startProgram } from "./support/started-program.ts";
 import type { WorldFacts } from "./support/world.ts";
 
 const idleMs = 4_000;
+const release = "886f920";
 
-export async function measure(pace: BenchOptions): Promise<readonly Figure[]> {
-  const trees = { compiledIn: await compileBench(), packagedIn: await packageBot() };
-  const world = await startPart("world.ts");
-  const facts = world.ready as unknown as WorldFacts;
+type Starts = Readonly<Record<"bolt" | "countersign" | "uncached" | "released" | "npm", () => Promise<Started>>>;
+
+export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
+  const [compiledIn, program] = [await compileBench(), await builtProgram()];
+  const cleanUps: (() => unknown)[] = [];
+  const released = programOf({ after: (cleanUp) => void cleanUps.push(cleanUp) }, releaseIn(release));
+  // A world for each: a release refuses a store that a later one has migrated.
+  const worlds = await Promise.all([startPart("world.ts"), startPart("world.ts")]);
+  const [world, oldWorld] = worlds.map(({ ready }) => ready) as unknown as readonly [WorldFacts, WorldFacts];
+  const start = [process.execPath, program, "start"];
+  const starts: Starts = {
+    bolt: () => answered(world, startPart("bare-bolt.ts", { detail: world, compiledIn })),
+    countersign: () => answered(world, startProgram(world, start)),
+    uncached: () => answered(world, startProgram(world, start, { NODE_DISABLE_COMPILE_CACHE: "1" })),
+    released: () => answered(oldWorld, startProgram(oldWorld, [process.execPath, released, "start"])),
+    npm: () =>
+      answered(world, startProgram(world, ["npm", "--prefix", join(import.meta.dirname, ".."), "start", "--"])),
+  };
   try {
-    return [...(await firstAcks(pace, facts, trees)), ...(await idleMemory(pace, facts, trees))];
+    return [...(await firstAcks(starts, quick ? 3 : 10)), ...(await idleMemory(starts, quick ? 1 : 3))];
   } finally {
-    await world.stop();
+    await Promise.all([...worlds.map((one) => one.stop()), ...cleanUps.map((cleanUp) => cleanUp())]);
   }
 }
 
-interface Trees {
-  /** What it is compared with, as its users have it: its own code, and its libraries as they are installed. */
-  readonly compiledIn: string;
-  /** The bot as the published package has it, with its libraries in it. */
-  readonly packagedIn: string;
-}
-
-async function firstAcks(
-  { quick }: BenchOptions,
-  world: WorldFacts,
-  { compiledIn, packagedIn }: Trees,
-): Promise<readonly Figure[]> {
-  const took = { bolt: [] as number[], countersign: [] as number[], sources: [] as number[] };
-  for (let round = 0; round < (quick ? 4 : 11); round += 1) {
-    const bolt = await firstAck(world, round, () => startPart("bare-bolt.ts", { detail: world, compiledIn }));
-    const countersign = await firstAck(world, round, () => startPart("bot.ts", { detail: world, packagedIn }));
-    const sources = await firstAck(world, round, () => startPart("bot.ts", { detail: world }));
-    // The first start reads everything from the disk.
-    if (round === 0) continue;
-    took.bolt.push(bolt);
-    took.countersign.push(countersign);
-    took.sources.push(sources);
-  }
-  return [
-    { name: "start-up.first-ack.bolt", value: median(took.bolt), unit: "ms" },
-    { name: "start-up.first-ack.countersign", value: median(took.countersign), unit: "ms" },
-    { name: "start-up.first-ack.countersign-from-sources", value: median(took.sources), unit: "ms" },
-    {
-      name: "start-up.first-ack.against-bolt",
-      value: medianRatio(took.countersign, took.bolt),
-      unit: "ratio",
-      bound: atMost(3),
-    },
-  ];
-}
-
-async function firstAck(world: WorldFacts, index: number, start: () => Promise<Part>): Promise<number> {
-  const startedAt = performance.now();
-  const part = await start();
+/** Resolves when the process has answered its first command. */
+async function answered(world: WorldFacts, starting: Promise<Started>): Promise<Started> {
+  const started = await starting;
   const { errors } = await openLoop({
-    url: String(part.ready.url),
+    url: String(started.ready.url),
     perSecond: 1,
-    commands: [signedCommand(world, "help", index)],
+    commands: [signedCommand(world, "help", 0)],
     wrong: (status) => (status === 200 ? null : `HTTP ${status}`),
   });
-  const tookMs = performance.now() - startedAt;
-  if (errors.length > 0) throw new Error(errors[0]);
-  await part.stop();
-  return tookMs;
+  if (errors.length === 0) return started;
+  await started.stop();
+  throw new Error(errors[0]);
 }
 
-async function idleMemory(
-  { quick }: BenchOptions,
-  world: WorldFacts,
-  { compiledIn, packagedIn }: Trees,
-): Promise<readonly Figure[]> {
-  const rss = { countersign: [] as number[], imports: [] as number[] };
-  for (let round = 0; round < (quick ? 1 : 3); round += 1) {
-    rss.imports.push(await idleRss(() => startPart("imports.ts", { detail: world, compiledIn })));
-    rss.countersign.push(await idleRss(() => startPart("bot.ts", { detail: world, packagedIn })));
-  }
+async function firstAcks(starts: Starts, rounds: number): Promise<readonly Figure[]> {
+  const names = ["bolt", "countersign", "uncached", "released"] as const;
+  const lists = (): Record<(typeof names)[number], number[]> => ({
+    bolt: [],
+    countersign: [],
+    uncached: [],
+    released: [],
+  });
+  const [ms, cpu] = [lists(), lists()];
+  // The first start reads everything from the disk, makes the store, and fills the compile cache.
+  for (const name of ["bolt", "countersign", "released"] as const) await (await starts[name]()).stop();
+  for (let round = 0; round < rounds; round += 1)
+    for (const name of names) {
+      const startedAt = performance.now();
+      const started = await starts[name]();
+      ms[name].push(performance.now() - startedAt);
+      cpu[name].push((await started.usage()).cpuMicros);
+      await started.stop();
+    }
+  const ratio = (name: string, ours: readonly number[], theirs: readonly number[]): Figure => ({
+    name: `start-up.${name}`,
+    value: medianRatio(ours, theirs),
+    unit: "ratio",
+  });
   return [
-    { name: "start-up.idle-memory.imports", value: median(rss.imports), unit: "MB" },
-    { name: "start-up.idle-memory.countersign", value: median(rss.countersign), unit: "MB" },
-    {
-      name: "start-up.idle-memory.against-imports",
-      value: medianRatio(rss.countersign, rss.imports),
-      unit: "ratio",
-      bound: atMost(1.25),
-    },
+    ...names.map((name) => ({ name: `start-up.first-ack.${name}`, value: median(ms[name]), unit: "ms" })),
+    { ...ratio("first-ack.against-bolt", ms.countersign, ms.bolt), bound: atMost(2) },
+    ratio("first-ack.uncached-against-bolt", ms.uncached, ms.bolt),
+    ratio("first-ack.released-against-bolt", ms.released, ms.bolt),
+    { ...ratio("cpu.against-released", cpu.countersign, cpu.released), bound: atMost(0.9), decides: true },
   ];
 }
 
-async function idleRss(start: () => Promise<Part>): Promise<number> {
-  const part = await start();
-  await sleep(idleMs);
-  const { rssBytes } = await part.usage();
-  await part.stop();
-  return rssBytes / 1_000_000;
+async function idleMemory(starts: Starts, rounds: number): Promise<readonly Figure[]> {
+  const names = ["countersign", "npm", "released"] as const;
+  const mb: Record<(typeof names)[number], number[]> = { countersign: [], npm: [], released: [] };
+  for (let round = 0; round < rounds; round += 1)
+    for (const name of names) {
+      const started = await starts[name]();
+      await sleep(idleMs);
+      mb[name].push((await started.usage()).rssBytes / 1_000_000);
+      await started.stop();
+    }
+  const guard = { unit: "ratio", bound: atMost(0.9), decides: true };
+  return [
+    { name: "start-up.idle-memory.countersign", value: median(mb.countersign), unit: "MB", bound: atMost(170) },
+    { name: "start-up.idle-memory.npm-start", value: median(mb.npm), unit: "MB", bound: atMost(170) },
+    { name: "start-up.idle-memory.released", value: median(mb.released), unit: "MB" },
+    { name: "start-up.idle-memory.against-released", value: medianRatio(mb.countersign, mb.released), ...guard },
+    { name: "start-up.idle-memory.npm-start-against-released", value: medianRatio(mb.npm, mb.released), ...guard },
+  ];
 }

@@ -28,12 +28,14 @@ RUN apt-get update && apt-get install -y --no-install-recommends tini && rm -rf 
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci
 COPY tsconfig.json tsconfig.build.json manifest.json countersign.schema.json ./
-COPY deploy/build.ts deploy/bundle.ts deploy/compiled-schema.ts deploy/image-sbom.ts deploy/notices.ts deploy/sbom.ts deploy/
+COPY deploy/ascii.ts deploy/build.ts deploy/bundle.ts deploy/compiled-schema.ts deploy/late-libraries.ts deploy/
+COPY deploy/image-cache.ts deploy/image-sbom.ts deploy/notices.ts deploy/sbom.ts deploy/up-to-date.ts deploy/
 COPY src src
 COPY demo demo
 RUN npm run build
 # Node is one of the locked packages, for this machine's kind.
 RUN cp -L node_modules/.bin/node node
+RUN ./node deploy/image-cache.ts dist 65532
 COPY --from=helm /src/helm-version helm-version
 COPY --from=kustomize /src/kustomize-version kustomize-version
 RUN ./node deploy/image-sbom.ts "$(cat helm-version)" "$(cat kustomize-version)" > sbom.cdx.json
@@ -52,7 +54,7 @@ COPY package.json LICENSE manifest.json countersign.schema.json countersign.exam
 # By number, so that a cluster that demands a user other than root can see that it is one.
 USER 65532:65532
 # The bot looks for helm and kustomize on the PATH, and gives them a home below /tmp.
-ENV NODE_ENV=production COUNTERSIGN_CONFIG=/etc/countersign/countersign.yaml PATH=/usr/local/bin:/usr/bin:/bin
+ENV NODE_ENV=production NODE_COMPILE_CACHE_PORTABLE=1 COUNTERSIGN_CONFIG=/etc/countersign/countersign.yaml PATH=/usr/local/bin:/usr/bin:/bin
 EXPOSE 8080 8081
 ENTRYPOINT ["/usr/bin/tini", "--", "/usr/bin/node", "/app/dist/src/cli.js"]
 CMD ["start"]

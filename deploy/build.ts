@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { bundle, workers } from "./bundle.ts";
 import { noticesOf } from "./notices.ts";
 import { sbomOf } from "./sbom.ts";
+import { lastBuilt } from "./up-to-date.ts";
 
 const repository = fileURLToPath(new URL("..", import.meta.url));
 
@@ -22,13 +23,13 @@ export async function build(dist: string): Promise<void> {
   execFileSync(compiler, types, { cwd: repository, stdio: "inherit" });
   const files = await bundle([{ in: "src/cli.ts", out: "src/cli" }, kit, ...workers], dist);
   writeFileSync(join(dist, "THIRD-PARTY-LICENSES"), noticesOf(repository, files));
-  writeFileSync(join(dist, "sbom.cdx.json"), `${JSON.stringify(sbomOf(repository, files), null, 2)}\n`);
   // The page is plain JavaScript and CSS for the browser: nothing to compile, but the types of its modules stay behind.
   const page = join("demo", "slack", "page");
   cpSync(join(repository, page), join(dist, page), {
     recursive: true,
     filter: (path) => !path.endsWith(".d.ts") && !path.endsWith(".md"),
   });
+  writeFileSync(join(dist, lastBuilt), `${JSON.stringify(sbomOf(repository, files), null, 2)}\n`);
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) await build(join(repository, "dist"));

@@ -1,10 +1,12 @@
 // Bundles the program and its libraries into a few files, since loading thousands would dominate start-up.
-import { cpSync, readFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build, type Plugin } from "esbuild-wasm";
 import { assets, builtName, installedAt } from "../src/integrations/pictures/assets.ts";
-import { compiledSchema } from "./compiled-schema.ts";
+import { inAscii } from "./ascii.ts";
+import { compiledSchema, schemaSections } from "./compiled-schema.ts";
+import { builtSource, httpByRequire, type LateFiles, lateLibraries, lateLoader } from "./late-libraries.ts";
 
 const repository = fileURLToPath(new URL("..", import.meta.url));
 
@@ -29,36 +31,53 @@ export const workers: readonly Entry[] = [
   out: `src/${folder}/worker`,
 }));
 
+const common = {
+  absWorkingDir: repository,
+  bundle: true,
+  platform: "node",
+  target: "node24",
+  metafile: true,
+  logLevel: "warning",
+} as const;
+
 /** Written to `outdir`; the entries' starters must come to be in its `src/`. Answers with every file that went in or was put beside it. */
 export async function bundle(entries: readonly Entry[], outdir: string): Promise<readonly string[]> {
-  const { metafile } = await build({
-    absWorkingDir: repository,
+  const late: LateFiles = new Map();
+  const program = await build({
+    ...common,
     entryPoints: entries.map((entry) => ({ in: join(repository, entry.in), out: entry.out })),
     outdir,
-    bundle: true,
     // What only some words of the command line need stays in files of its own, read when it is used.
     splitting: true,
     chunkNames: "src/chunk-[hash]",
     format: "esm",
-    platform: "node",
-    target: "node24",
     // Libraries in CommonJS ask for Node's own modules by this name.
     banner: {
-      js: 'import { createRequire as requireFrom } from "node:module"; const require = requireFrom(import.meta.url);',
+      js: `import { createRequire as requireFrom } from "node:module"; const require = requireFrom(import.meta.url); ${lateLoader}`,
     },
-    plugins: [compiledSchema, whereItStood, lazyLibraries],
-    metafile: true,
-    logLevel: "warning",
+    plugins: [compiledSchema(late), whereItStood, lazyLibraries, lateLibraries(repository, late), httpByRequire],
   });
+  const lateFiles = await build({
+    ...common,
+    entryPoints: [...late].map(([name, module]) => ({ in: module, out: `src/late/${name}` })),
+    outdir,
+    outExtension: { ".js": ".cjs" },
+    format: "cjs",
+    // An ES module among them may ask where it is.
+    define: { "import.meta.url": "lateFileUrl" },
+    banner: { js: '"use strict"; const lateFileUrl = require("node:url").pathToFileURL(__filename).href;' },
+    plugins: [schemaSections],
+  });
+  const made = [program.metafile, lateFiles.metafile];
+  for (const file of made.flatMap(({ outputs }) => Object.keys(outputs)).map((one) => resolve(repository, one)))
+    writeFileSync(file, inAscii(readFileSync(file, "utf8")));
   const beside = Object.values(assets);
   for (const asset of beside)
     cpSync(installedAt(asset), join(outdir, "src", "integrations", "pictures", builtName(asset)));
-  const inputs = Object.keys(metafile.inputs).filter((file) => !file.startsWith(`${namespace}:`));
-  return [...inputs, ...beside.map((asset) => `node_modules/${asset}`)];
+  // Modules that a plugin made up have their namespace in front.
+  const inputs = made.flatMap((one) => Object.keys(one.inputs)).filter((file) => !/^[a-z-]+:/.test(file));
+  return [...new Set(inputs), ...beside.map((asset) => `node_modules/${asset}`)];
 }
-
-/** The built `src/`, as any built file finds it: a module's text ends up in a chunk there, or in a thread's file further down. */
-const builtSource = 'import.meta.url.slice(0, import.meta.url.lastIndexOf("/src/") + "/src/".length)';
 
 /** Files that look for what lies beside them find it where they stood in the sources. */
 const whereItStood: Plugin = {

@@ -1,11 +1,26 @@
 #!/usr/bin/env node
 // Entry point of the `countersign` command line; each subcommand is one file under `cli/`.
-// Only this file and main.ts read the environment.
+import nodeModule from "node:module";
+import { fileURLToPath } from "node:url";
+import { clearHeapFlags, missingHeapFlags, restartWithHeapFlags } from "./cli/heap.ts";
 import { followParentSignals, isTooOld, runByPackagedNode } from "./cli/node-24.ts";
 
-// Imported after the version check: on an older Node, its libraries fail before they can say why.
-const run = async () => (await import("./cli/run.ts")).run(process.argv.slice(2), process.env);
+const startsBuiltBot = process.argv[2] === "start" && import.meta.url.endsWith(".js");
+
+async function run(): Promise<number> {
+  if (startsBuiltBot) {
+    restartWithHeapFlags(process.env);
+    await clearHeapFlags();
+    // Whoever can write there can change the program too. Where nobody can, the bot starts without a cache.
+    nodeModule.enableCompileCache(fileURLToPath(new URL("../compile-cache", import.meta.url)));
+  }
+  // Imported after the version check: on an older Node, its libraries fail before they can say why.
+  return (await import("./cli/run.ts")).run(process.argv.slice(2), process.env);
+}
+
+const runByNewer = () =>
+  runByPackagedNode([...(startsBuiltBot ? missingHeapFlags(process.env) : []), ...process.argv.slice(1)]);
 
 followParentSignals();
 // Exits explicitly: an SDK may leave a timer running if a socket was cut during shutdown.
-process.exit(await (isTooOld(process.versions.node) ? runByPackagedNode(process.argv.slice(1)) : run()));
+process.exit(await (isTooOld(process.versions.node) ? runByNewer() : run()));

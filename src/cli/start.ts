@@ -9,6 +9,7 @@ import { slackExitCode } from "../integrations/slack/connect.ts";
 import type { CliRun } from "./commands.ts";
 import { openLog } from "./log.ts";
 import { configFile, readConfig, readConfigFile, readDatabaseUrl, readSecrets } from "./settings.ts";
+import { settleSoon } from "./settle.ts";
 import { waitForStopSignal } from "./stop-signal.ts";
 import { faultExitCode, waitForUncaughtError } from "./uncaught-errors.ts";
 
@@ -32,6 +33,7 @@ export const start: CliRun = async (argv, env) => {
   // The bot has not fully started, so there is nothing to stop cleanly. Stored work resumes at the next start.
   if (bot === "fault") return faultExitCode;
   if (bot === "SIGINT" || bot === "SIGTERM") return 0;
+  settleSoon();
   process.on("SIGHUP", () => reload(bot, log));
   const why = await Promise.race([signal, fault, bot.ended.then((code) => ({ code }))]);
   if (why === "fault") {

@@ -184,8 +184,7 @@ test("only the composition, the operator kit and its fake read the system's cloc
 
 test("each library is imported only in its own folders", () => {
   const wrong = files.flatMap(({ file, imports }) =>
-    // That file measures how long libraries take to load.
-    (file === "bench/support/imports.ts" ? [] : imports).flatMap(({ target: name }) => {
+    imports.flatMap(({ target: name }) => {
       const [, allowed] =
         Object.entries(homes).find(
           ([prefix]) => name === prefix || name.startsWith(prefix.endsWith("/") ? prefix : `${prefix}/`),

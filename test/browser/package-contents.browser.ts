@@ -33,7 +33,7 @@ test("the SBOM and the licence notices name the same libraries: those in the bun
   assert.deepEqual(new Set(components.map(({ name, version }) => `${name} ${version}`)), new Set(notices));
   const names = new Set(components.map(({ name }) => name));
   // esbuild writes the path of each module above its code.
-  const bundled = globSync("dist/src/**/*.js", { cwd: root }).flatMap((file) =>
+  const bundled = globSync("dist/src/**/*.{js,cjs}", { cwd: root }).flatMap((file) =>
     [...read(file).matchAll(/^\/\/ \S*node_modules\/((?:@[^/]+\/)?[^/]+)\/\S+$/gm)].map(([, name = ""]) => name),
   );
   for (const name of ["@slack/socket-mode", "bullmq", "pg"]) assert.ok(bundled.includes(name), name);

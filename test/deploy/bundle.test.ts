@@ -25,6 +25,7 @@ const triedElsewhere = [
   "demo/cluster/schema/generate.ts",
   "demo/say/main.ts",
   "demo/slack/page.ts",
+  "src/cli.ts",
   "src/cli/node-24.ts",
 ];
 
@@ -54,6 +55,7 @@ test("threads and what is loaded late work in a folder without packages", async 
     kinds: ["ConfigMap"],
     shifts: 1,
     credentials: ["github"],
+    expression: true,
     health: 200,
     metrics: true,
     picture: "PNG",
@@ -73,6 +75,6 @@ test("threads and what is loaded late work in a folder without packages", async 
     "a module that looks for a file beside itself must be used in late-parts.ts",
   );
   const notices = noticesOf(repository, files);
-  for (const name of ["kysely", "ical.js", "@secretlint/core", "yaml", "@expo-google-fonts/inter"])
+  for (const name of ["kysely", "@bufbuild/cel", "ical.js", "@secretlint/core", "yaml", "@expo-google-fonts/inter"])
     assert.match(notices, new RegExp(`^${name} \\d`, "m"));
 });

@@ -42,7 +42,7 @@ test("what is run are the commands of npm and Go, and the package's scripts", ()
     /^go list -m /,
     // Builds only what go.sum pins, with the base's own Go.
     /^CGO_ENABLED=0 GOTOOLCHAIN=local go build -mod=readonly /,
-    /^\.\/node deploy\/image-sbom\.ts /,
+    /^\.\/node deploy\/image-(cache|sbom)\.ts /,
   ];
   assert.deepEqual(
     steps.filter((step) => !known.some((pattern) => pattern.test(step))),

@@ -4,6 +4,7 @@ import { makeMetrics } from "../../src/app/metrics/registry.ts";
 import { listenForOperations } from "../../src/app/operations/listen.ts";
 import { openTracing } from "../../src/app/tracing/open.ts";
 import { readVersion } from "../../src/app/version.ts";
+import { readExpression } from "../../src/approvals/cel/expression.ts";
 import { hashRecord } from "../../src/audit/chain.ts";
 import { checkShape } from "../../src/config/validate.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
@@ -39,6 +40,7 @@ const pictures = openPictures(systemClock);
 const series = [{ name: "checkout", points: [from, until].map((at) => [at, 0.5] as const) }];
 const span = { fromMs: from, untilMs: until, zone: "UTC" };
 const png = await pictures.draw({ ...span, title: "Errors", unit: "share", series, moments: [], bounds: [] });
+const expression = readExpression('"checkout".matches("^check")');
 keepOnLoopback();
 const cloudTokens = [
   eksTokens({ cluster: "one", region: "eu-central-1", roleArn: "arn:aws:iam::111122223333:role/assumed" }, systemClock),
@@ -54,6 +56,7 @@ process.stdout.write(
     kinds: isRefusal(read) ? read.message : read.map(({ content }) => content.kind),
     shifts: shifts.kind === "read" ? shifts.occurrences.length : shifts.why,
     credentials: found.map(({ kind }) => kind),
+    expression: expression.kind === "expression" ? expression.expression.evaluate({}) : expression.says,
     health: health.status,
     metrics: (await metrics.text()).includes("process_cpu_seconds_total"),
     picture: Buffer.from(png).toString("latin1", 1, 4),

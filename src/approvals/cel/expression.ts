@@ -54,7 +54,7 @@ function parseExpression(text: string): ReadExpression {
     if (size.nodes > maxNodes) return bad(`it has more than ${maxNodes} parts; write several rules`);
     if (size.depth > maxDepth) return bad(`it is more than ${maxDepth} levels deep; write several rules`);
     if (size.loops > maxLoops) return bad(`more than ${maxLoops} of exists, all, filter and map are in one another`);
-    const planned = plan(environment, withKnownFields(root));
+    const planned = plan(environment(), withKnownFields(root));
     return {
       kind: "expression",
       expression: { root, ...size, evaluate: (values) => outcomeOf(() => planned(values as Record<string, CelInput>)) },
@@ -90,7 +90,7 @@ function isMap(operand: Expr | undefined): boolean {
 
 /** Evaluates an expression that reads no variables. */
 export function evaluateAlone(expr: Expr): Outcome {
-  return outcomeOf(() => plan(environment, expr)({}));
+  return outcomeOf(() => plan(environment(), expr)({}));
 }
 
 export function namesOf(expr: Expr): ReadonlySet<string> {
@@ -101,15 +101,21 @@ function bad(says: string): ReadExpression {
   return { kind: "bad", says };
 }
 
+let sharedEnvironment: ReturnType<typeof celEnv> | undefined;
+
+/** Made for the first expression, so that a policy without any does not load the library. */
+function environment(): ReturnType<typeof celEnv> {
+  sharedEnvironment ??= celEnv({ re2 });
+  return sharedEnvironment;
+}
+
 /** RE2 in place of the library's own engine: linear, and the one that all other patterns here use. */
-const environment = celEnv({
-  re2: {
-    compile(pattern) {
-      const compiled = RE2JS.compile(pattern);
-      return { test: (text) => compiled.matcher(text).find() };
-    },
+const re2 = {
+  compile(pattern: string) {
+    const compiled = RE2JS.compile(pattern);
+    return { test: (text: string) => compiled.matcher(text).find() };
   },
-});
+};
 
 function outcomeOf(evaluate: () => unknown): Outcome {
   try {

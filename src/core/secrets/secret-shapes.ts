@@ -7,17 +7,16 @@ interface Shape {
   readonly kind: string;
   /** A text without any of these cannot match: saves the search for nearly all text. */
   readonly hints: readonly string[];
-  readonly pattern: RE2JS;
+  /** Compiled when its hint is first seen: all together would take a twentieth of the start. */
+  readonly pattern: () => RE2JS;
   /** Groups of the match that are kept, before and after the replacement. */
   readonly keep: "nothing" | "first-group" | "around";
 }
 
-const shape = (kind: string, hints: readonly string[], pattern: string, keep: Shape["keep"] = "nothing"): Shape => ({
-  kind,
-  hints,
-  pattern: RE2JS.compile(pattern),
-  keep,
-});
+const shape = (kind: string, hints: readonly string[], pattern: string, keep: Shape["keep"] = "nothing"): Shape => {
+  let compiled: RE2JS | undefined;
+  return { kind, hints, pattern: () => (compiled ??= RE2JS.compile(pattern)), keep };
+};
 
 /** Sources: the vendors' own pages on token formats, and RFC 7468, 7515, 6750, 3986. */
 const shapes: readonly Shape[] = [
@@ -75,11 +74,13 @@ export function maskShapes(text: string, mask: Mask): string {
   let clean = text;
   for (const { kind, hints, pattern, keep } of shapes) {
     if (!hints.some((hint) => clean.includes(hint))) continue;
-    clean = pattern.matcher(clean).replaceAll((...groups: unknown[]) => {
-      const before = keep !== "nothing" && typeof groups[1] === "string" ? groups[1] : "";
-      const after = keep === "around" ? "@" : "";
-      return `${before}${mask(String(groups[0]), kind)}${after}`;
-    });
+    clean = pattern()
+      .matcher(clean)
+      .replaceAll((...groups: unknown[]) => {
+        const before = keep !== "nothing" && typeof groups[1] === "string" ? groups[1] : "";
+        const after = keep === "around" ? "@" : "";
+        return `${before}${mask(String(groups[0]), kind)}${after}`;
+      });
   }
   return clean;
 }

@@ -1,0 +1,58 @@
+// Starts a built program by its command line, in HTTP mode, and reads its memory and CPU time from its own metrics.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { createInterface } from "node:readline";
+import type { Part } from "./start-part.ts";
+import type { WorldFacts } from "./world.ts";
+
+export type Started = Pick<Part, "ready" | "usage" | "stop">;
+
+interface Listening {
+  readonly port: number;
+  readonly operationsPort: number;
+}
+
+/** `command` ends before the options of `start`. Rejects with the log if it ends before it listens. */
+export async function startProgram(
+  world: WorldFacts,
+  [program = "", ...words]: readonly string[],
+  env: NodeJS.ProcessEnv = {},
+): Promise<Started> {
+  const slack = {
+    SLACK_BOT_TOKEN: world.botToken,
+    SLACK_SIGNING_SECRET: world.signingSecret,
+    SLACK_API_URL: world.apiUrl,
+  };
+  // In a group of its own, since the shell between npm and the bot passes no signal on.
+  const child = spawn(program, [...words, "--config", world.configFile], {
+    env: { PATH: process.env.PATH, ...slack, ...env },
+    stdio: ["ignore", "ignore", "pipe"],
+    detached: true,
+  });
+  const closed = once(child, "close");
+  const interrupt = (): void => {
+    if (child.pid !== undefined && !child.stderr.closed) process.kill(-child.pid, "SIGINT");
+  };
+  process.once("exit", interrupt);
+  const { port, operationsPort } = await new Promise<Listening>((resolve, reject) => {
+    const lines: string[] = [];
+    createInterface(child.stderr).on("line", (line) => {
+      lines.push(line);
+      if (line.includes('"countersign is listening"')) resolve(JSON.parse(line) as Listening);
+    });
+    closed.then(() => reject(new Error(`the bot ended: ${lines.join("\n")}`)), reject);
+  });
+  return {
+    ready: { url: `http://127.0.0.1:${port}/slack/events` },
+    async usage() {
+      const metrics = await (await fetch(`http://127.0.0.1:${operationsPort}/metrics`)).text();
+      const read = (name: string) => Number(new RegExp(`^${name} (\\S+)$`, "m").exec(metrics)?.[1]);
+      return { cpuMicros: read("process_cpu_seconds_total") * 1e6, rssBytes: read("process_resident_memory_bytes") };
+    },
+    async stop() {
+      process.off("exit", interrupt);
+      interrupt();
+      await closed;
+    },
+  };
+}

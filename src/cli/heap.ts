@@ -1,0 +1,49 @@
+// Sizes the bot's heap from the container's memory limit. Node takes these sizes only as flags, when it starts.
+import { totalmem } from "node:os";
+
+const mebibyte = 1024 * 1024;
+const oldSpace = "--max-old-space-size";
+const semiSpace = "--max-semi-space-size";
+
+/** From 2 GiB on, V8 lets a heap grow to four times its live size before it collects; below, to twice at most. */
+const withoutLimitMb = 1_536;
+
+/** The flags that `given` leaves open. `limitBytes` is null outside a container with a limit. */
+export function heapFlags(limitBytes: number | null, given: string): readonly string[] {
+  const limitMb = limitBytes === null ? null : limitBytes / mebibyte;
+  const oldMb = limitMb === null ? withoutLimitMb : Math.floor(limitMb * 0.75);
+  // A larger young generation is collected less often, and takes up to three times this size.
+  const semiMb = limitMb === null || limitMb >= 1_024 ? 32 : 16;
+  const isOpen = (flag: string) => ![flag, "--max-heap-size"].some((one) => given.replaceAll("_", "-").includes(one));
+  return [
+    ...(isOpen(oldSpace) ? [`${oldSpace}=${oldMb}`] : []),
+    ...(isOpen(semiSpace) ? [`${semiSpace}=${semiMb}`] : []),
+  ];
+}
+
+/** What this process lacks. The operator's own flags, also in NODE_OPTIONS, stay as they are. */
+export function missingHeapFlags(env: NodeJS.ProcessEnv): readonly string[] {
+  // Without a limit it is 0, or a number beyond the machine's memory.
+  const limit = process.constrainedMemory();
+  const given = [...process.execArgv, env.NODE_OPTIONS ?? ""].join(" ");
+  return heapFlags(limit > 0 && limit < totalmem() ? limit : null, given);
+}
+
+/**
+ * Replaces this process with a Node that has the flags; its id and its standard streams stay. Returns if none is
+ * missing, on Windows, which can't do that, and under a parent whose message channel would be lost.
+ */
+export function restartWithHeapFlags(env: NodeJS.ProcessEnv): void {
+  const flags = missingHeapFlags(env);
+  if (flags.length === 0 || process.platform === "win32" || process.channel !== undefined) return;
+  process.execve?.(process.execPath, [process.execPath, ...flags, ...process.execArgv, ...process.argv.slice(1)], env);
+}
+
+/**
+ * The main heap keeps its size. While the flags are set, V8 ignores the `resourceLimits` of the threads that parse
+ * untrusted input, and rejects code that was compiled under other sizes.
+ */
+export async function clearHeapFlags(): Promise<void> {
+  const { setFlagsFromString } = await import("node:v8");
+  for (const flag of [oldSpace, semiSpace]) setFlagsFromString(`${flag}=0`);
+}
