@@ -42,6 +42,9 @@ export class Feeder {
   #giving: Promise<void> | null = null;
   #nap = new AbortController();
   #isAsked = false;
+  /** A slot has become free while jobs were waiting, whose hints may be used up. */
+  #hasFreedSlot = false;
+  #hasWaitingJobs = false;
   #wakesAt = Number.POSITIVE_INFINITY;
 
   constructor(parts: FeederParts, pool: JobPool) {
@@ -59,7 +62,9 @@ export class Feeder {
   ended(): void {
     const { hintConsumer, keeper } = this.#parts;
     const isMissed = hintConsumer.hasMissed(this.#lane);
-    if (this.#lane === "executions" || isMissed || keeper.state.kind === "away") this.look();
+    if (this.#lane !== "executions" && !isMissed && !this.#hasWaitingJobs && keeper.state.kind !== "away") return;
+    this.#hasFreedSlot = true;
+    this.look();
   }
 
   put(jobs: readonly Job[]): void {
@@ -112,10 +117,12 @@ export class Feeder {
   async #round(): Promise<number> {
     const { options, work, keeper, times } = this.#parts;
     const now = options.clock.now();
+    const startsAll = this.#hasFreedSlot || keeper.state.kind === "away";
+    this.#hasFreedSlot = false;
     const standing = await work.standing(this.#lane, now + times.horizonMs, rowsAtOnce);
     const free = standing.filter(({ id, claim }) => !work.has(id) && (claim === null || claim.until <= now));
-    const isDown = keeper.state.kind === "away";
-    const mine = free.filter(({ dueAt }) => dueAt <= now && (isDown || now - dueAt >= times.waitLimitMs));
+    const mine = free.filter(({ dueAt }) => dueAt <= now && (startsAll || now - dueAt >= times.waitLimitMs));
+    this.#hasWaitingJobs = mine.length > work.room(this.#lane);
     const begun = await work.begin(
       this.#lane,
       mine.slice(0, Math.max(0, work.room(this.#lane))).map(({ id }) => id),

@@ -69,6 +69,7 @@ export class HintConsumer {
   async #claim(pool: JobPool): Promise<void> {
     const waiting = this.#waiting.get(pool) ?? [];
     this.#waiting.delete(pool);
+    if (waiting.length > this.#work.room(pool)) this.#missed.add(pool);
     let begun: ReadonlyMap<string, Promise<void>> = new Map();
     try {
       begun = await this.#work.begin(

@@ -121,6 +121,25 @@ test("what is due far from now is not given to the queue", async (t) => {
   assert.deepEqual(added, ["near"], "and it once, however often the store is looked at");
 });
 
+test("a job that is due starts where it was stored, and only what finds no free slot goes to the queue", async (t) => {
+  const added: string[] = [];
+  const lies: Lies = { gives: (_, hint) => truly(hint), added: (_, { id }) => void added.push(id) };
+  const { store, ran } = await bed(t, lies, { sweepMs: 60_000, waitLimitMs: 60_000, horizonMs: 70_000 });
+  await put(store, aJob("alone", Date.now()));
+  await until("it has ended", async () => ran.length === 1 && (await store.jobs.next()) === null);
+  assert.deepEqual(added, []);
+  await put(store, ...["a", "b", "c", "d", "e", "f"].map((id) => aJob(id, Date.now())));
+  await until("all have run", () => ran.length === 7);
+  assert.deepEqual(new Set(added), new Set(["e", "f"]));
+});
+
+test("jobs whose hints came while all slots were taken start when one is free, without a sweep", async (t) => {
+  const times = { sweepMs: 600_000, waitLimitMs: 600_000, horizonMs: 700_000 };
+  const { putAll, allOnce } = await bed(t, { gives: (_, hint) => truly(hint) }, times);
+  await putAll();
+  await allOnce();
+});
+
 test("a job that another process took over is let go here, and its end there counts", async (t) => {
   let now = Date.now();
   const clock = {

@@ -32,6 +32,24 @@ for (const what of ["request", "vote", "seen", "lock", "message", "setting"]) {
   });
 }
 
+test("a transaction reads what another replica wrote, though its own process has read those rows before", async (t) => {
+  const url = await freshDatabase(t);
+  const directory = temporaryDirectory(t);
+  const [one, other] = [await storeAt(t, url, { directory }), await storeAt(t, url, { directory })];
+  const request = sampleRequest();
+  await one.transact((tx) => tx.requests.insert(request));
+  const read = () =>
+    one.transact(async (tx) => [await tx.settings.get("halted"), (await tx.requests.get(request.id))?.says], {
+      request: request.id,
+    });
+  assert.deepEqual(await read(), [null, request.says]);
+  await other.transact(async (tx) => {
+    await tx.settings.set("halted", "yes");
+    await tx.requests.replace({ ...request, says: "newer", revision: request.revision + 1 }, request.revision);
+  });
+  assert.deepEqual(await read(), ["yes", "newer"]);
+});
+
 test("thousands of appends by four processes make one chain: no fork, no gap, nothing acknowledged is missing", async (t) => {
   const url = await freshDatabase(t);
   const directory = temporaryDirectory(t);
