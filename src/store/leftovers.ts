@@ -82,6 +82,7 @@ async function emptyLinks(transaction: Transaction, before: number, limit: numbe
 async function dropDigests(transaction: Transaction, before: number, limit: number): Promise<number> {
   const old = await oldDigests(transaction.database, before, limit);
   if (old.length > 0) await transaction.database.deleteFrom("digests").where("user_id", "in", old).execute();
+  for (const userId of old) transaction.rows.set("digests", userId, null);
   return old.length;
 }
 

@@ -68,6 +68,13 @@ export function cachedRowRules(rule: Rule): void {
     assert.equal(isDurable, true);
   });
 
+  rule("a pruned digest is gone for later transactions too", async (store) => {
+    const digest = { userId: "U1", revision: 1, key: "k", openedAt: 1, pingedAt: 1, requests: [] };
+    await store.transact((tx) => tx.digests.put(digest));
+    await store.transact((tx) => tx.leftovers.prune(10, 10));
+    assert.equal(await store.transact((tx) => tx.digests.get("U1")), null);
+  });
+
   rule("a request's jobs are dropped by kind, but not those that run, and not another request's", async (store) => {
     const [mine, other] = [requestId("1"), requestId("2")];
     const jobs = [

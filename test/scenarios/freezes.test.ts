@@ -50,8 +50,8 @@ async function done(testEnv: TestEnv, text: string): Promise<string> {
 }
 
 const minute = 60_000;
-/** The claim looks at the object twice before. */
-const lookOfTheWrite = 3;
+/** The planning before the claim reads the object once. */
+const lookOfTheWrite = 2;
 
 test("Guarantee (emergencies): A freeze refuses new changes, holds approved ones back, and ends on time", async (t) => {
   const { testEnv, clock } = await arrive(t, ["one", "two"]);

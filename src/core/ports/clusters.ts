@@ -161,8 +161,7 @@ export interface Cluster {
   finish(call: Call, options: Pick<WriteOptions, "requestId" | "deadlineMs">): Promise<void>;
   /**
    * Watches a goal with the caller's role until it is reached, it fails or the signal aborts. Reports progress as it
-   * changes. An object that was deleted and recreated is never watched. `seen` gets each state of the object
-   * that is judged.
+   * changes. An object that was deleted and recreated is never watched. `seen` gets each state that is judged.
    */
   follow(
     goal: WatchedGoal,

@@ -35,7 +35,7 @@ export function guardedStore(store: Store): Store {
       put: (one) => (one.request === null || plain.has(one.request) ? tx.outbox.put(one) : put(tx, one, one.request)),
     },
   });
-  return { ...store, transact: (work) => store.transact((tx) => work(guarded(tx))) };
+  return { ...store, transact: (work, reads) => store.transact((tx) => work(guarded(tx)), reads) };
 }
 
 async function put(tx: Tx, given: OutboxMessage, id: RequestId): Promise<void> {

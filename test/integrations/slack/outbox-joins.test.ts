@@ -14,7 +14,11 @@ const channelId = "C0APPROVE";
 const pace = { take: () => 0, giveBack: () => undefined, hold: () => undefined };
 
 const said = (text: string, more: Partial<OutboxMessage> = {}): OutboxMessage => ({
-  ...{ key: text, living: false, to: { channelId, thread: null }, request: null, lane: "story" },
+  key: text,
+  living: false,
+  to: { channelId, thread: null },
+  request: null,
+  lane: "story",
   message: message(text, [{ kind: "text", text: [text] }]),
   ...more,
 });
