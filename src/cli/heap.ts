@@ -8,10 +8,16 @@ const semiSpace = "--max-semi-space-size";
 /** From 2 GiB on, V8 lets a heap grow to four times its live size before it collects; below, to twice at most. */
 const withoutLimitMb = 1_536;
 
+/** Node itself, the young generation and the threads. */
+const besideHeapMb = 128;
+
 /** The flags that `given` leaves open. `limitBytes` is null outside a container with a limit. */
 export function heapFlags(limitBytes: number | null, given: string): readonly string[] {
   const limitMb = limitBytes === null ? null : limitBytes / mebibyte;
-  const oldMb = limitMb === null ? withoutLimitMb : Math.floor(limitMb * 0.75);
+  const oldMb =
+    limitMb === null
+      ? withoutLimitMb
+      : Math.floor(Math.max(limitMb / 2, Math.min(limitMb * 0.75, limitMb - besideHeapMb)));
   // A larger young generation is collected less often, and takes up to three times this size.
   const semiMb = limitMb === null || limitMb >= 1_024 ? 32 : 16;
   const isOpen = (flag: string) => ![flag, "--max-heap-size"].some((one) => given.replaceAll("_", "-").includes(one));
@@ -31,11 +37,12 @@ export function missingHeapFlags(env: NodeJS.ProcessEnv): readonly string[] {
 
 /**
  * Replaces this process with a Node that has the flags; its id and its standard streams stay. Returns if none is
- * missing, on Windows, which can't do that, and under a parent whose message channel would be lost.
+ * missing, on Windows, which can't do that, and where a parent's message channel or a named descriptor would be lost.
  */
 export function restartWithHeapFlags(env: NodeJS.ProcessEnv): void {
   const flags = missingHeapFlags(env);
   if (flags.length === 0 || process.platform === "win32" || process.channel !== undefined) return;
+  if (/\/(dev|proc\/self)\/fd\//.test([...process.argv, ...Object.values(env)].join(" "))) return;
   process.execve?.(process.execPath, [process.execPath, ...flags, ...process.execArgv, ...process.argv.slice(1)], env);
 }
 

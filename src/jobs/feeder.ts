@@ -22,6 +22,8 @@ export const defaultFeederTimes: FeederTimes = { sweepMs: 5_000, waitLimitMs: 4_
 
 const afterFaultMs = 1_000;
 const rowsAtOnce = 1_000;
+/** While a slot becomes free this often, short jobs wait for one here. The queue would cost more than they do. */
+const turnoverMs = 1_000;
 
 export interface FeederParts {
   readonly options: JobsOptions;
@@ -45,6 +47,7 @@ export class Feeder {
   /** A slot has become free while jobs were waiting, whose hints may be used up. */
   #hasFreedSlot = false;
   #hasWaitingJobs = false;
+  #lastEndAt = Number.NEGATIVE_INFINITY;
   #wakesAt = Number.POSITIVE_INFINITY;
 
   constructor(parts: FeederParts, pool: JobPool) {
@@ -60,7 +63,8 @@ export class Feeder {
 
   /** A job of this pool ended, so jobs that waited for its target or its slot may start. */
   ended(): void {
-    const { hintConsumer, keeper } = this.#parts;
+    const { hintConsumer, keeper, options } = this.#parts;
+    this.#lastEndAt = options.clock.now();
     const isMissed = hintConsumer.hasMissed(this.#lane);
     if (this.#lane !== "executions" && !isMissed && !this.#hasWaitingJobs && keeper.state.kind !== "away") return;
     this.#hasFreedSlot = true;
@@ -81,7 +85,14 @@ export class Feeder {
   async #startHere(job: Job): Promise<void> {
     const { hintConsumer, work } = this.#parts;
     const isStarted = work.room(this.#lane) > 0 && (await hintConsumer.start(this.#lane, job.id));
-    if (!isStarted) this.#giveSoon(job);
+    if (isStarted) return;
+    if (!this.#keepsDueJobs()) return this.#giveSoon(job);
+    // The round sets a short timer, in case no further slot becomes free.
+    if (!this.#hasWaitingJobs || work.room(this.#lane) > 0) this.look();
+  }
+
+  #keepsDueJobs(): boolean {
+    return this.#lane === "people" && Math.abs(this.#parts.options.clock.now() - this.#lastEndAt) < turnoverMs;
   }
 
   #giveSoon(job: Job): void {
@@ -121,16 +132,19 @@ export class Feeder {
     this.#hasFreedSlot = false;
     const standing = await work.standing(this.#lane, now + times.horizonMs, rowsAtOnce);
     const free = standing.filter(({ id, claim }) => !work.has(id) && (claim === null || claim.until <= now));
-    const mine = free.filter(({ dueAt }) => dueAt <= now && (startsAll || now - dueAt >= times.waitLimitMs));
-    this.#hasWaitingJobs = mine.length > work.room(this.#lane);
+    const isKept = this.#keepsDueJobs();
+    const due = free.filter(({ dueAt }) => dueAt <= now);
+    const mine = due.filter(({ dueAt }) => startsAll || isKept || now - dueAt >= times.waitLimitMs);
+    this.#hasWaitingJobs = due.length > Math.min(mine.length, work.room(this.#lane));
     const begun = await work.begin(
       this.#lane,
       mine.slice(0, Math.max(0, work.room(this.#lane))).map(({ id }) => id),
     );
-    const rest = free.filter(({ id }) => !begun.has(id));
+    const rest = free.filter(({ id, dueAt }) => !begun.has(id) && !(isKept && dueAt <= now));
     this.#forget(standing, now);
     await this.#give(rest.filter((job) => this.#isNew(job, now)));
-    return this.#wakes(standing, now);
+    const wakesAt = this.#wakes(standing, now);
+    return isKept && this.#hasWaitingJobs ? Math.min(wakesAt, now + turnoverMs) : wakesAt;
   }
 
   /** The time of the next poll. While the queue is down, that is when the next job is due. */

@@ -66,14 +66,10 @@ function driverOn(run: RunStatement): Driver {
   };
 }
 
-/**
- * The placeholders and parameters of `IN (…)`, for at least one value. The last is repeated up to a power of two, so that
- * the database keeps few plans.
- */
+/** The placeholders and parameters of `IN (…)`, for at least one value. */
 export function paddedList<T extends SqlValue>(
   values: readonly T[],
 ): { readonly places: string; readonly params: readonly T[] } {
-  const length = 2 ** Math.ceil(Math.log2(values.length));
-  const params = [...values, ...values.slice(-1).flatMap((last) => Array<T>(length - values.length).fill(last))];
+  const params = padded(values);
   return { places: `(${params.map(() => "?").join(", ")})`, params };
 }

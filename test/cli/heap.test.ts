@@ -5,6 +5,7 @@ import { heapFlags } from "../../src/cli/heap.ts";
 
 const cases: readonly (readonly [limitMi: number | null, given: string, flags: string])[] = [
   [null, "", "--max-old-space-size=1536 --max-semi-space-size=32"],
+  [256, "", "--max-old-space-size=128 --max-semi-space-size=16"],
   [512, "", "--max-old-space-size=384 --max-semi-space-size=16"],
   [1_024, "--enable-source-maps", "--max-old-space-size=768 --max-semi-space-size=32"],
   [512, "--max-old-space-size=200", "--max-semi-space-size=16"],

@@ -29,7 +29,7 @@ test("a card is held while its request goes on, but not when the vote opens, in 
   assert.equal(isHeld({ state: "done" }), false);
 });
 
-test("Guarantee (emergencies): No message about break-glass is held back to be joined with others", async (t) => {
+test("Guarantee (emergencies): The announcement of break-glass and its card are never held back to be joined with others", async (t) => {
   const brokenGlass = { by: sampleRequest().requester, reason: "down", skipped: "2 approvals", voidedAt: null };
   assert.equal(isHeld({ state: "approved", brokenGlass: brokenGlass as NonNullable<Request["brokenGlass"]> }), false);
   assert.equal(await isLineHeld(t, { code: "breakglass.used" }), false);

@@ -37,7 +37,12 @@ function lyingQueue({ gives, refuses, added }: Lies): QueueSource {
   };
 }
 
-async function bed(t: TestContext, lies: Lies, times = { sweepMs: 100, waitLimitMs: 250, horizonMs: 60_000 }) {
+async function bed(
+  t: TestContext,
+  lies: Lies,
+  times = { sweepMs: 100, waitLimitMs: 250, horizonMs: 60_000 },
+  clock = systemClock,
+) {
   const ran: string[] = [];
   let underWay = 0;
   let max = 0;
@@ -52,7 +57,7 @@ async function bed(t: TestContext, lies: Lies, times = { sweepMs: 100, waitLimit
     return undefined;
   });
   const started = startQueuedJobs({
-    ...jobsOptions({ store, clock: systemClock, handlers, log: silent }, 0),
+    ...jobsOptions({ store, clock, handlers, log: silent }, 0),
     queue: lyingQueue(lies),
     times,
   });
@@ -121,16 +126,28 @@ test("what is due far from now is not given to the queue", async (t) => {
   assert.deepEqual(added, ["near"], "and it once, however often the store is looked at");
 });
 
-test("a job that is due starts where it was stored, and only what finds no free slot goes to the queue", async (t) => {
+test("a due job that finds no free slot is offered to the other processes at once", async (t) => {
   const added: string[] = [];
   const lies: Lies = { gives: (_, hint) => truly(hint), added: (_, { id }) => void added.push(id) };
   const { store, ran } = await bed(t, lies, { sweepMs: 60_000, waitLimitMs: 60_000, horizonMs: 70_000 });
-  await put(store, aJob("alone", Date.now()));
-  await until("it has ended", async () => ran.length === 1 && (await store.jobs.next()) === null);
-  assert.deepEqual(added, []);
   await put(store, ...["a", "b", "c", "d", "e", "f"].map((id) => aJob(id, Date.now())));
-  await until("all have run", () => ran.length === 7);
-  assert.deepEqual(new Set(added), new Set(["e", "f"]));
+  await until("all have run", () => ran.length === 6);
+  assert.ok(added.includes("e") && added.includes("f"));
+});
+
+test("due jobs start where they were stored, and get no hint while slots keep becoming free", async (t) => {
+  const added: string[] = [];
+  const lies: Lies = { gives: () => [], added: (_, { id }) => void added.push(id) };
+  const times = { sweepMs: 600_000, waitLimitMs: 600_000, horizonMs: 700_000 };
+  const now = Date.now();
+  const { store, ran } = await bed(t, lies, times, { ...systemClock, now: () => now });
+  const haveEnded = async (count: number) => ran.length === count && (await store.jobs.next()) === null;
+  await put(store, aJob("first", now));
+  await until("the first has ended", () => haveEnded(1));
+  added.length = 0;
+  await put(store, ...Array.from({ length: 30 }, (_, index) => aJob(`j${index}`, now)));
+  await until("all have ended", () => haveEnded(31));
+  assert.deepEqual(added, []);
 });
 
 test("jobs whose hints came while all slots were taken start when one is free, without a sweep", async (t) => {

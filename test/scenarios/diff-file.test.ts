@@ -17,3 +17,12 @@ test("Guarantee (approvals): A card shows every changed field, or has the whole 
   const lookups = slack.calls().filter(({ method }) => method === "conversations.replies");
   assert.deepEqual(lookups, [], "a new thread is not searched for the file");
 });
+
+test("a card names another image in full, so that its name can't be taken for a tag", async (t) => {
+  const testEnv = await startTestEnv(t);
+  await testEnv.startBot();
+  const tagged = messageText(
+    await requestChange(testEnv, ana, "set image checkout checkout=registry.acme.example/shop/v3"),
+  );
+  assert.match(tagged, /image: registry\.acme\.example\/shop\/checkout:\S+ → registry\.acme\.example\/shop\/v3/);
+});

@@ -45,7 +45,7 @@ export function cardChangeParts(plan: Plan): readonly Piece[] {
   ];
 }
 
-/** Whether the card has a line for every changed field, with both values whole. */
+/** Whether the card has a line for every changed field, with all that differs in its values. */
 export function isWholeOnCard(plan: Plan): boolean {
   return (
     isSmallPlan(plan) &&
@@ -157,5 +157,7 @@ function shortImages(was: string, is: string): readonly [string, string] {
   if (tag === undefined || !is.startsWith(repository)) return [was, is];
   const name = tag.split(/[:@]/)[0] ?? "";
   const next = is.slice(repository.length);
-  return [tag, next.startsWith(`${name}:`) ? next.slice(name.length + 1) : next];
+  if (next.startsWith(`${name}:`)) return [tag, next.slice(name.length + 1)];
+  // Another image's name could be taken for a tag.
+  return next.startsWith(`${name}@`) ? [tag, next] : [was, is];
 }

@@ -114,7 +114,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
   async function isIn(userId: string, group: GroupConfig): Promise<boolean> {
     if (isLost(group)) return false;
     try {
-      return (await membersOf(group)).includes(userId);
+      return (await fromSlack(group)).includes(userId) || group.members.includes(userId);
     } catch (error) {
       if (!isMissing(error) || settings.restricting().has(group.name)) throw error;
       // Several may have waited for the one answer.
@@ -128,10 +128,9 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     }
   }
 
-  /** Members of a group by user id. Throws when Slack's group cannot be known. */
-  async function membersOf(group: GroupConfig): Promise<readonly string[]> {
-    const fromSlack = group.slackUserGroup === null ? [] : await groups.members(group.slackUserGroup);
-    return [...new Set([...group.members, ...fromSlack])];
+  /** The user ids in its Slack user group. Throws when that cannot be known. */
+  async function fromSlack({ slackUserGroup }: GroupConfig): Promise<readonly string[]> {
+    return slackUserGroup === null ? [] : groups.members(slackUserGroup);
   }
 
   function withGroups(user: Json, memberOf: readonly GroupName[]): Person | Refusal {
@@ -163,9 +162,9 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     const memberOf: GroupName[] = [];
     for (const group of settings.groups()) {
       if (isLost(group)) continue;
-      const fromSlack = group.slackUserGroup === null ? [] : groups.peek(group.slackUserGroup);
-      if (fromSlack === null) return null;
-      if (group.members.includes(userId) || fromSlack.includes(userId)) memberOf.push(group.name);
+      const listed = group.slackUserGroup === null ? [] : groups.peek(group.slackUserGroup);
+      if (listed === null) return null;
+      if (group.members.includes(userId) || listed.includes(userId)) memberOf.push(group.name);
     }
     return withGroups(user, memberOf);
   }
@@ -191,7 +190,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
   }
 
   const several: Directory["several"] = (userIds) =>
-    Promise.all(userIds.map((userId) => lookUp(userId, Math.max(userMaxAgeMs, groupMaxAgeMs()))));
+    Promise.all(userIds.map((userId) => known(userId) ?? lookUp(userId, Math.max(userMaxAgeMs, groupMaxAgeMs()))));
 
   return {
     person,
@@ -208,7 +207,7 @@ export function makeDirectory(settings: DirectorySettings): Directory {
             .join(", ")}.`,
         );
       try {
-        const found = await several(await membersOf(group));
+        const found = await several([...new Set([...group.members, ...(await fromSlack(group))])]);
         const unknown = found.find((one) => isRefusal(one) && one.code === "identity-unknown");
         if (unknown !== undefined && isRefusal(unknown)) return unknown;
         return found.flatMap((one): PersonRef[] => (isRefusal(one) ? [] : [refOf(one)]));
