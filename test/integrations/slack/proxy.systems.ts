@@ -87,6 +87,6 @@ test("a socket whose peer never completes the close is destroyed", async (t) => 
   const [, { socket }] = await connected;
   const ended = once(socket, "end", { signal: AbortSignal.timeout(5_000) });
   // The second call gives up on the close handshake.
-  await Promise.all([opened.line.receiver.client.disconnect(), opened.line.receiver.client.disconnect()]);
+  await Promise.all([opened.line.client.disconnect(), opened.line.client.disconnect()]);
   await ended;
 });
