@@ -12,12 +12,15 @@ export type NextRequestRow = Omit<RequestRow, "secret" | "pruned"> & Partial<Pic
 /** So many requests of waiting transactions are read together with the one that is asked for. */
 const maxReadAhead = 15;
 
+export const selectRequestRows = (places: string): string =>
+  `SELECT id, revision, body, secret FROM requests WHERE id IN ${places} AND pruned IS NULL`;
+
 export async function readRequestRow(transaction: Transaction, id: string): Promise<CachedRequestRow | null> {
   const { rows } = transaction;
   if (rows.get("requests", id) === undefined) {
     const ahead = transaction.waitingRequests().filter((other) => rows.get("requests", other) === undefined);
     const { places, params } = paddedList([...new Set([id, ...ahead])].slice(0, maxReadAhead + 1));
-    const sql = `SELECT id, revision, body, secret FROM requests WHERE id IN ${places} AND pruned IS NULL`;
+    const sql = selectRequestRows(places);
     const found = new Map((await transaction.ask({ sql, params })).rows.map((row) => [row.id, row]));
     for (const one of params) rows.read("requests", one, found.get(one) ?? null);
   }

@@ -1,5 +1,6 @@
 // Stores requests: a JSON document per row, plus columns to search by.
 
+import { CompiledQuery } from "kysely";
 import { fullName } from "../core/kube/kube.ts";
 import type { RequestFilter, RequestReads } from "../core/ports/store.ts";
 import { proposalsOf } from "../core/records/agent.ts";
@@ -8,24 +9,37 @@ import { changedObjects, effectChanges } from "../core/records/plan.ts";
 import { openStates, type Request, type RequestState } from "../core/records/request.ts";
 import { statementIn } from "../core/records/statement.ts";
 import type { Transaction } from "./backend.ts";
-import { type Database, statementOf } from "./dialect.ts";
+import { type Database, paddedList, statementOf } from "./dialect.ts";
 import { decryptRequest, type Encryptor, encryptRequest } from "./encryption.ts";
+import type { ReadByKey } from "./gather-reads.ts";
 import { prunedRequestReads } from "./pruned-requests.ts";
-import { insertRequestRow, type NextRequestRow, readRequestRow, updateRequestRow } from "./request-rows.ts";
+import {
+  insertRequestRow,
+  type NextRequestRow,
+  readRequestRow,
+  selectRequestRows,
+  updateRequestRow,
+} from "./request-rows.ts";
 import type { RequestRow } from "./tables.ts";
 
-export function requestReads(database: Database, key: Uint8Array): RequestReads {
+/** Each caller decodes its own row, so that a damaged request fails no other. */
+export function requestReader(database: Database, key: Uint8Array, byKey: ReadByKey): RequestReads["get"] {
+  const read = byKey(async (ids: readonly string[]) => {
+    const { places, params } = paddedList(ids);
+    const query = CompiledQuery.raw(selectRequestRows(places), [...params]);
+    const { rows } = await database.executeQuery<Pick<RequestRow, "id" | "body" | "secret">>(query);
+    return new Map(rows.map((row) => [row.id, row]));
+  });
+  return async (id) => {
+    // An id can come from an annotation. PostgreSQL refuses a NUL, which would fail the other reads of that query.
+    const row = id.includes("\0") ? null : await read(id);
+    return row === null ? null : requestOf(row, key);
+  };
+}
+
+export function requestSearches(database: Database, key: Uint8Array): Omit<RequestReads, "get"> {
   return {
     ...prunedRequestReads(database),
-    async get(id) {
-      const row = await database
-        .selectFrom("requests")
-        .select(["body", "secret"])
-        .where("id", "=", id)
-        .where("pruned", "is", null)
-        .executeTakeFirst();
-      return row === undefined ? null : requestOf(row, key);
-    },
     async list(filter) {
       const rows = await newest(database, filter)
         .select(["body", "secret"])

@@ -3,12 +3,16 @@ import type { Json } from "../core/json/json.ts";
 import type { SettingName } from "../core/ports/store.ts";
 import type { Transaction } from "./backend.ts";
 import { countChange } from "./changes.ts";
-import { type Database, statementOf } from "./dialect.ts";
+import { type Database, padded, statementOf } from "./dialect.ts";
+import type { ReadByKey } from "./gather-reads.ts";
 import { readThrough } from "./read-through.ts";
 
-export async function readSetting(database: Database, name: SettingName): Promise<Json | null> {
-  const row = await database.selectFrom("settings").select("value").where("name", "=", name).executeTakeFirst();
-  return row === undefined ? null : (JSON.parse(row.value) as Json);
+export function settingReader(database: Database, byKey: ReadByKey): (name: SettingName) => Promise<Json | null> {
+  const read = byKey(async (names: readonly string[]) => {
+    const rows = await database.selectFrom("settings").selectAll().where("name", "in", padded(names)).execute();
+    return new Map(rows.map((row) => [row.name, row.value]));
+  });
+  return async (name) => JSON.parse((await read(name)) ?? "null") as Json | null;
 }
 
 export async function readSettingIn(transaction: Transaction, name: SettingName): Promise<Json | null> {

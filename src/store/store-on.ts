@@ -15,6 +15,7 @@ import { cachedDelegations, endDelegation, insertDelegation } from "./delegation
 import type { Database } from "./dialect.ts";
 import { digestReads, putDigest, readDigestIn } from "./digests.ts";
 import type { Encryptor } from "./encryption.ts";
+import { gatherReads, readEach } from "./gather-reads.ts";
 import { grantTokenReads, grantTokensIn } from "./grant-tokens.ts";
 import { grantReads, insertGrant, replaceGrant } from "./grants.ts";
 import { incidentReads, incidentsIn } from "./incidents.ts";
@@ -28,12 +29,12 @@ import type { OutboxOptions } from "./outbox-marks.ts";
 import { pruneRequest } from "./pruned-requests.ts";
 import { beginPruning, endPruning, pruningReads } from "./prunings.ts";
 import { refreshTokensIn } from "./refresh-tokens.ts";
-import { insertRequest, readRequestIn, replaceRequest, requestReads } from "./requests.ts";
+import { insertRequest, readRequestIn, replaceRequest, requestReader, requestSearches } from "./requests.ts";
 import { insertReview, replaceReview, reviewReads } from "./reviews.ts";
 import { rowReads, rowsIn } from "./rows.ts";
 import { runReads, runsIn, scheduleReads, schedulesIn } from "./runs.ts";
 import { markSeen } from "./seen.ts";
-import { readSetting, readSettingIn, writeSetting } from "./settings.ts";
+import { readSettingIn, settingReader, writeSetting } from "./settings.ts";
 import { eraseExpiredSecrets, insertSignIn, replaceSignIn, signInReads } from "./sign-ins.ts";
 
 interface Wrote {
@@ -92,6 +93,7 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
   const { together = (writes) => writes } = backend;
   const outbox = { holder, exclusive, together, now: () => options.clock.now() };
   const delegations = cachedDelegations(database);
+  const byKey = exclusive ? readEach : gatherReads;
   return {
     exclusive,
     async transact(work, reads) {
@@ -112,14 +114,14 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
       if (wrote.audit + wrote.jobs + wrote.outbox > 0) options.committed?.({ ...wrote, put, messages });
       return value;
     },
-    requests: requestReads(database, sealer.key),
+    requests: { ...requestSearches(database, sealer.key), get: requestReader(database, sealer.key, byKey) },
     audit: auditReads(database),
     prunings: pruningReads(database),
     leftovers: leftoverReads(database),
     overwrite: () => backend.overwrite(),
     outbox: outboxOn(database, writer, outbox),
     jobs: jobReads(database),
-    settings: { get: (name) => readSetting(database, name) },
+    settings: { get: settingReader(database, byKey) },
     grants: grantReads(database),
     grantTokens: grantTokenReads(database),
     reviews: reviewReads(database),
@@ -265,8 +267,8 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
 }
 
 /** Most transactions that append never ask for a request: the reads are made when they are used. */
-function lazyReads(transaction: Transaction, key: Uint8Array): Omit<ReturnType<typeof requestReads>, "get"> {
-  const reads = () => requestReads(transaction.database, key);
+function lazyReads(transaction: Transaction, key: Uint8Array): ReturnType<typeof requestSearches> {
+  const reads = () => requestSearches(transaction.database, key);
   return {
     list: (filter) => reads().list(filter),
     count: (filter) => reads().count(filter),

@@ -96,6 +96,18 @@ export function storeContract(name: string, open: OpenForTest): void {
     assert.deepEqual(await store.requests.get(requestId("1")), sampleRequest());
   });
 
+  rule("each of many reads at once gets its own answer, whatever id another asks for", async (store) => {
+    const stored = ["1", "2", "3"].map((id) => sampleRequest({ id: requestId(id) }));
+    await store.transact(async (tx) => {
+      for (const request of stored) await tx.requests.insert(request);
+      await tx.settings.set("halted", { reason: "a drill" });
+    });
+    const requests = ["3", "9", "1", "\0", "2", "1"].map((id) => store.requests.get(requestId(id)));
+    const settings = [store.settings.get("agents-halted"), store.settings.get("halted")];
+    assert.deepEqual(await Promise.all(requests), [stored[2], null, stored[0], null, stored[1], stored[0]]);
+    assert.deepEqual(await Promise.all(settings), [null, { reason: "a drill" }]);
+  });
+
   rule("a transaction is refused inside a transaction, instead of waiting for itself", async (store) => {
     await assert.rejects(
       store.transact(() => store.transact(async () => 1)),

@@ -1,0 +1,35 @@
+// Answers the reads by key of one turn of the event loop with one query. After a shared commit, many steps ask at once.
+
+type ReadMany<K, V> = (keys: readonly K[]) => Promise<ReadonlyMap<K, V>>;
+
+/** Makes a read of one key from a read of many. */
+export type ReadByKey = <K, V>(read: ReadMany<K, V>) => (key: K) => Promise<V | null>;
+
+/** A request can hold a manifest of megabytes. */
+const maxKeys = 16;
+
+interface Batch<K, V> {
+  readonly keys: Set<K>;
+  readonly found: Promise<ReadonlyMap<K, V>>;
+}
+
+/** Nothing is cached: the query starts after the last of its keys was asked for, so it sees every earlier commit. */
+export function gatherReads<K, V>(read: ReadMany<K, V>): (key: K) => Promise<V | null> {
+  let open: Batch<K, V> | null = null;
+  const begin = (): Batch<K, V> => {
+    const keys = new Set<K>();
+    const found = new Promise((resolve) => setImmediate(resolve)).then(() => {
+      if (open?.keys === keys) open = null;
+      return read([...keys]);
+    });
+    return { keys, found };
+  };
+  return async (key) => {
+    if (open === null || (open.keys.size === maxKeys && !open.keys.has(key))) open = begin();
+    open.keys.add(key);
+    return (await open.found).get(key) ?? null;
+  };
+}
+
+/** One query for each read, at once. For a database that is not across a network. */
+export const readEach: ReadByKey = (read) => async (key) => (await read([key])).get(key) ?? null;
