@@ -102,18 +102,21 @@ async function buildMissing(settings: BuildSettings, names: readonly ComponentNa
   for (const place of missing) await build(place, toolchain, settings);
 }
 
+// -mod=readonly: what go.mod and go.sum pin is what is built, or the build fails.
+// -gcflags: tests use these programs lightly, so a quick build counts for more than inlining or debug data.
+const buildFlags = ["-mod=readonly", "-trimpath", "-buildvcs=false", "-gcflags=all=-l -dwarf=false"];
+
 async function build(place: Place, toolchain: Toolchain, settings: BuildSettings): Promise<void> {
   const { component, path } = place;
   const began = performance.now();
   settings.say(`building ${component.name} ${component.version} …`);
   const partial = `${path}.partial-${randomUUID()}`;
   await mkdir(join(path, ".."), { recursive: true });
-  const flags = ["-s", "-w", ...component.stamp(component.version)].join(" ");
+  const linkerFlags = ["-s", "-w", ...component.stamp(component.version)].join(" ");
   try {
-    // -mod=readonly: what go.mod and go.sum pin is what is built, or the build fails.
     await runGo(
       toolchain,
-      ["build", "-mod=readonly", "-trimpath", "-buildvcs=false", "-ldflags", flags, "-o", partial, component.package],
+      ["build", ...buildFlags, "-ldflags", linkerFlags, "-o", partial, component.package],
       component,
       settings,
     );
@@ -135,7 +138,8 @@ function runGo(
   return new Promise((resolve, reject) => {
     const child = spawn(toolchain.command, args, {
       cwd: component.moduleDirectory,
-      env: { ...settings.environment, CGO_ENABLED: "0", GOTOOLCHAIN: "local", GOWORK: "off" },
+      // GOGC: the compiler collects garbage less often.
+      env: { GOGC: "400", ...settings.environment, CGO_ENABLED: "0", GOTOOLCHAIN: "local", GOWORK: "off" },
       stdio: ["ignore", "ignore", "pipe"],
     });
     const tail: string[] = [];
