@@ -196,3 +196,53 @@ test("a job that another process took over is let go here, and its end there cou
   assert.deepEqual((await jobStatus(store, "a"))?.claim, { by: "another", until: taken.until });
   assert.deepEqual(seen, ["begun", "let go"]);
 });
+
+test("a job that is stored while the waiting jobs are read, and finds no free slot, does not wait for a sweep", async (t) => {
+  const now = Date.now();
+  const clock = { ...systemClock, now: () => now };
+  const ends = new Map<string, () => void>();
+  const end = (id: string) => ends.get(id)?.();
+  const handlers = handledBy(({ id }) => new Promise((resolve) => ends.set(id, () => resolve(undefined))));
+  const store = await temporaryStore(t, { clock, committed: (wrote) => jobs.nudge(wrote.put) });
+  let afterRead: (found: readonly { readonly id: string }[]) => Promise<void> | void = () => undefined;
+  const standing: typeof store.jobs.standing = async (filter) => {
+    const found = await store.jobs.standing(filter);
+    if (found.length > 0) await afterRead(found);
+    return found;
+  };
+  const jobs: Jobs = startQueuedJobs({
+    ...jobsOptions({ store: { ...store, jobs: { ...store.jobs, standing } }, clock, handlers, log: silent }, 0),
+    queue: lyingQueue({ gives: () => [] }),
+    times: { sweepMs: 600_000, waitLimitMs: 600_000, horizonMs: 700_000 },
+  });
+  t.after(() => {
+    for (const id of ends.keys()) end(id);
+    return jobs.stop();
+  });
+  const start = async (...ids: readonly string[]) => {
+    await put(store, ...ids.map((id) => aJob(id, now)));
+    await until(`${ids} have started`, () => ids.every((id) => ends.has(id)));
+  };
+  await start("first");
+  end("first");
+  await until("the first has ended", async () => (await store.jobs.next()) === null);
+  await start("a", "b", "c", "d");
+  await new Promise<void>((resolve) => {
+    afterRead = (found) => (found.some(({ id }) => id === "waiting") ? resolve() : undefined);
+    void put(store, aJob("waiting", now));
+  });
+  await store.transact((tx) => tx.jobs.claim(["waiting"], { by: "another replica", now, until: now + 60_000 }));
+  await new Promise<void>((resolve) => {
+    afterRead = async () => {
+      afterRead = () => undefined;
+      await until("a slot is free", async () => (await jobs.standing()).running === 3);
+      await start("e");
+      await put(store, aJob("late", now));
+      resolve();
+    };
+    end("a");
+  });
+  await pause(20);
+  end("b");
+  await until("the late job has started", () => ends.has("late"));
+});
