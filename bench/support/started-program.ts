@@ -23,16 +23,12 @@ export async function startProgram(
     SLACK_SIGNING_SECRET: world.signingSecret,
     SLACK_API_URL: world.apiUrl,
   };
-  // In a group of its own, since the shell between npm and the bot passes no signal on.
   const child = spawn(program, [...words, "--config", world.configFile], {
     env: { PATH: process.env.PATH, ...slack, ...env },
     stdio: ["ignore", "ignore", "pipe"],
-    detached: true,
   });
   const closed = once(child, "close");
-  const interrupt = (): void => {
-    if (child.pid !== undefined && !child.stderr.closed) process.kill(-child.pid, "SIGINT");
-  };
+  const interrupt = (): void => void child.kill("SIGINT");
   process.once("exit", interrupt);
   const { port, operationsPort } = await new Promise<Listening>((resolve, reject) => {
     const lines: string[] = [];

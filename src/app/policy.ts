@@ -37,7 +37,7 @@ export interface AcceptedPolicy {
   readonly file: PolicyFile;
   /** Reads what is stored again, after a request changed it. */
   refresh(): Promise<void>;
-  /** Reads the file, and announces once for each changed policy that it is waiting for approval. */
+  /** Reads the file, and announces once for each changed policy that it is waiting for approval. Logs a file's errors. */
   look(): Promise<void>;
 }
 
@@ -96,7 +96,8 @@ export async function openPolicy(settings: AcceptedPolicySettings): Promise<Acce
     },
     async look() {
       const read = await offered();
-      if ("kind" in read) return;
+      if ("kind" in read)
+        return settings.log.warn("the configuration file was refused", { why: read.message, fix: read.hint });
       const { digest } = read.policy;
       if (isSamePolicy(read, config) || digest === told) return;
       told = digest;

@@ -108,6 +108,7 @@ test("a wrong file is refused whole, with its line, and the policy in force goes
   const bot = await testEnv.startBot();
   change(testEnv, twoOfTwo, twoOfTwo.replace("count: 2", "count: 0"));
   await bot.reload();
+  assert.match(testEnv.faults.join("\n"), /the configuration file was refused.*countersign\.yaml:\d+: policy\.rules/);
   const said = await sendCommand(testEnv, ana, "policy apply because I can't count");
   assert.match(said, /countersign\.yaml:\d+: policy\.rules\[\d\]\.approvals/);
   assert.match(said, /has errors, so none of it was applied/);
