@@ -5,6 +5,7 @@ import type { CheckContext } from "../../src/cli/doctor/finding.ts";
 import { checkQueue } from "../../src/cli/doctor/queue.ts";
 import { jobs, jobsConfig } from "../../src/config/sections/jobs.ts";
 import { readSetting } from "../../src/core/config/settings.ts";
+import { until as eventually } from "../cluster/until.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { ask, seedDeployment, until, withFastTime } from "../support/scenario-steps.ts";
 import { ana, ben, finn, identitySecrets, startTestEnv } from "../support/test-env.ts";
@@ -30,7 +31,12 @@ test("a change is countersigned and done by way of Redis, and without it", async
   assert.equal(bot.queue().kind, "ready");
   await redis.kill();
   await changed("scale shop/queued 4");
-  assert.equal(bot.queue().kind, "away");
+  // A change whose jobs find free slots never calls Redis, so only the periodic check notices that it is gone.
+  await eventually(
+    { what: "the queue is away", withinMs: 30_000 },
+    async () => bot.queue().kind === "away" || undefined,
+  );
+  await changed("scale shop/queued 5");
 });
 
 test("Redis that is gone is said in status and told once, and so is its return", async (t) => {

@@ -69,6 +69,8 @@ test("an ordinary company", async (t) => {
       await createNamespace(cluster, "sales");
       await admin("-n", "sales", "create", "deployment", "cart", "--image=registry.test/cart:v1", "--replicas=2");
       await admin("-n", "sales", "rollout", "status", "deploy/cart", "--timeout=60s");
+      // The bot caches the list of namespaces for two seconds.
+      await saysSoon("status sales/", /^(?!.*There is no namespace)/);
       await slack.as(ana).command("#shop", "/ops", "watch sales/ --topics problems");
       const problems = () => slack.messages("#shop").filter(({ text }) => text.includes("sales/cart"));
 
