@@ -15,7 +15,7 @@ import { inTemporaryDirectory, withTeardown } from "./temporary.ts";
 
 const release = "886f920";
 /** The most CPU of bot and database for a change, against the release, with which CI passes. */
-const guard = 1.3;
+const guard = 0.95;
 
 export interface Shape {
   /** So many changes are under way at once, each with three people of its own. */

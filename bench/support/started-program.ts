@@ -42,7 +42,11 @@ export async function startProgram(
     ready: { url: `http://127.0.0.1:${port}/slack/events` },
     async usage() {
       const metrics = await (await fetch(`http://127.0.0.1:${operationsPort}/metrics`)).text();
-      const read = (name: string) => Number(new RegExp(`^${name} (\\S+)$`, "m").exec(metrics)?.[1]);
+      const read = (name: string): number => {
+        const value = new RegExp(`^${name}(?:\\{.*\\})? (\\S+)$`, "m").exec(metrics)?.[1];
+        if (value === undefined) throw new Error(`/metrics has no ${name}`);
+        return Number(value);
+      };
       return { cpuMicros: read("process_cpu_seconds_total") * 1e6, rssBytes: read("process_resident_memory_bytes") };
     },
     async stop() {
