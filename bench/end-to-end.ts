@@ -10,7 +10,7 @@ import { atLeast, atMost, type Figure } from "./figure.ts";
 import { type Installation, type InstallationOptions, startInstallation } from "./replicas.ts";
 import { withoutSlackRates } from "./shipped.ts";
 import { median, medianRatio } from "./statistics.ts";
-import { formatWork } from "./support/work.ts";
+import { formatWork, type Work } from "./support/work.ts";
 import { inTemporaryDirectory, withTeardown } from "./temporary.ts";
 
 const release = "886f920";
@@ -101,10 +101,12 @@ function counted(name: "one" | "release", setting: Setting): Promise<readonly Fi
   return withTeardown(async (t) => {
     const installation = await startInstallation(t, { ...setting, isCounted: true });
     await installation.play({ lanes: setting.lanes, changesPerLane: 1 });
-    const work = { load: await countedRound(installation, setting), alone: await countedAlone(installation) };
+    const work = new Map<string, Work>([[name, await countedRound(installation, setting)]]);
+    // The release goes on with the jobs of earlier changes, which would count for the one alone.
+    if (name === "one") work.set("one.alone", await countedAlone(installation));
     if (process.env.SHOW_WORK !== undefined)
-      for (const [how, one] of Object.entries(work)) process.stdout.write(`# ${name}, ${how}\n${formatWork(one)}\n`);
-    return [...workFigures(name, work.load), ...workFigures(`${name}.alone`, work.alone)];
+      for (const [of, one] of work) process.stdout.write(`# ${of}\n${formatWork(one)}\n`);
+    return [...work].flatMap(([of, one]) => workFigures(of, one));
   });
 }
 
