@@ -1,3 +1,4 @@
+// Tests that reads which start together share a query, and that none of them gets an old answer.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { gatherReads } from "../../src/store/gather-reads.ts";
