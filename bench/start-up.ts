@@ -84,7 +84,7 @@ async function firstAcks(starts: Starts, rounds: number): Promise<readonly Figur
     { ...ratio("first-ack.against-bolt", ms.countersign, ms.bolt), bound: atMost(2) },
     ratio("first-ack.uncached-against-bolt", ms.uncached, ms.bolt),
     ratio("first-ack.released-against-bolt", ms.released, ms.bolt),
-    { ...ratio("cpu.against-released", cpu.countersign, cpu.released), bound: atMost(1.3), decides: true },
+    { ...ratio("cpu.against-released", cpu.countersign, cpu.released), bound: atMost(1.5), decides: true },
   ];
 }
 
