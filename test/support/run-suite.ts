@@ -1,0 +1,48 @@
+// Runs one test file as a suite of this process, which may run many.
+import { type AsyncHook, createHook } from "node:async_hooks";
+import { flushCompileCache } from "node:module";
+import { after, describe } from "node:test";
+import { pathToFileURL } from "node:url";
+import { keepThreads } from "./kept-threads.ts";
+
+/** For what would wait for ever: it fails, and is named. */
+const timeout = 600_000;
+
+/** These are about how threads start, hang and end. */
+const withOwnThreads = [
+  "test/store/faults.test.ts",
+  "test/app/server/operations.test.ts",
+  "test/scenarios/operations.test.ts",
+];
+
+/** The hooks that are switched on meanwhile. */
+function hooksOf(work: () => void): readonly AsyncHook[] {
+  const all: AsyncHook = Object.getPrototypeOf(createHook({}));
+  const { enable } = all;
+  const hooks: AsyncHook[] = [];
+  all.enable = function (this: AsyncHook) {
+    hooks.push(this);
+    return enable.call(this);
+  };
+  work();
+  all.enable = enable;
+  return hooks;
+}
+
+/**
+ * From its first use node:test follows every promise to its end, which is an eighth of what whole bots cost. It needs that while a
+ * file is read, to know whose suite a test is in; later only to name the test of an error that nothing caught.
+ */
+const following = hooksOf(() => after(() => undefined));
+
+/** Node reads a file once for each `query`. */
+export async function runSuite(file: string, query = ""): Promise<void> {
+  keepThreads(!withOwnThreads.includes(file));
+  for (const hook of following) hook.enable();
+  await describe(file, { timeout }, async () => {
+    await import(`${pathToFileURL(file).href}${query}`);
+    for (const hook of following) hook.disable();
+    // Node would write it at the end; other shards, threads and the programs that tests start need the same modules now.
+    flushCompileCache();
+  });
+}
