@@ -205,6 +205,7 @@ export const slowFiles: readonly string[] = [
   "test/jobs/queued.test.ts",
   "test/kubernetes/meaning.test.ts",
   "test/kubernetes/redact.test.ts",
+  "test/mutation/mutation.test.ts",
   "test/operator-kit/adapters/contract.test.ts",
   "test/operator-kit/adapters/platforms.test.ts",
   "test/operator-kit/adapters/sign-in.test.ts",

@@ -1,0 +1,65 @@
+// The mutation run: which conditions it takes for guards, when it calls one noticed, and that its reasons are current.
+import assert from "node:assert/strict";
+import { mkdirSync, symlinkSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { test } from "node:test";
+import { makeProject } from "../runner/project.ts";
+import { auditedFiles, findGuards, guardsOf } from "./guards.ts";
+import { readReasons } from "./reasons.ts";
+
+const found = (text: string) => findGuards("a.ts", text).map(({ id, disabled }) => `${id.slice(5)} => ${disabled}`);
+
+for (const [text, expected] of [
+  ["function f() { if (a || b) return no; if (c) log(); }", ["f: a => false", "f: b => false"]],
+  ["function f() { if (a && b) throw no; if (a && b) return; }", ["f: a && b => false", "f: a && b #2 => false"]],
+  ["function checkX() { if (a && b) return null; }", ["checkX: a => true", "checkX: b => true"]],
+  ["function f() { const ok = a && b; return ok ? go : refuse(); }", ["f: a => true", "f: b => true"]],
+  ["function f() { const ok = a && b; if (!ok) return; }", ["f: a => true", "f: b => true"]],
+  ["const f = async () => (await checkA()) ?? checkB();", ["f: await checkA() => null", "f: checkB() => null"]],
+  ["const isOwn = (): boolean => a && b;", ["isOwn: a => true", "isOwn: b => true"]],
+  ["const f = () => votes.filter((v) => v.a && v.b);", ["f: v.a => true", "f: v.b => true"]],
+  ["class A { #sign() { if (a) return; } }", ["sign: a => false"]],
+  ['function title(): string { if (a) return "x"; }', []],
+] as const)
+  test(`the guards of ${text}`, () => assert.deepEqual(found(text), expected));
+
+test("each reason names a guard that exists, in a sentence", () => {
+  const ids = new Set(guardsOf(auditedFiles()).map(({ id }) => id));
+  const wrong = [...readReasons()].filter(([id, reason]) => !ids.has(id) || !/^.{20,}\.$/s.test(reason));
+  assert.deepEqual(wrong, []);
+});
+
+const project = {
+  "docs/develop/design.md": "| `src/vote.ts` | 9 | decides |\n",
+  "tsconfig.json": '{ "compilerOptions": { "strict": true, "noEmit": true, "types": [], "lib": ["es5"] } }',
+  "src/vote.ts": `export function checkVote(voter: string | null): string | null {
+    if (voter === null) return "nobody";
+    if (voter.trim() === "ana") return "own";
+    if (voter === "ben") return "asserted by nobody";
+    if (voter === "eve") return "never tried";
+    if (voter === "finn") return "has a reason";
+    return null;
+  }`,
+  "test/mutation/reasons/vote.yaml": `src/vote.ts:\n  'checkVote: voter === "finn"': Finn has left.`,
+  "test/vote.test.ts": `import assert from "node:assert/strict";
+    import { test } from "node:test";
+    import { checkVote } from "../src/vote.ts";
+    test("own", (t) => t.test("inner", () => assert.equal(checkVote("ana"), "own")));
+    test("asserts nothing", () => void checkVote("ben"));
+    test("fails after its first run", () => {
+      checkVote("ben");
+      assert.equal(globalThis.runs = (globalThis.runs ?? 0) + 1, 1);
+    });`,
+};
+
+test("a guard counts as noticed only if a test fails without it and passes with it, or the types need it", async (t) => {
+  const { directory, start } = makeProject(t, project);
+  const modules = join(directory, "node_modules");
+  mkdirSync(modules);
+  symlinkSync(resolve("node_modules/.bin"), join(modules, ".bin"));
+  const { code, output } = await start("test/mutation/run.ts", ["--workers", "1"]).ended;
+  const verdicts = [...output.matchAll(/^(\w+) +src\/vote\.ts:\d/gm)].map(([, verdict]) => verdict);
+  assert.deepEqual(verdicts, ["types", "test", "SURVIVED", "SURVIVED", "reason"], output);
+  assert.match(output, /5 guards: 1 noticed by a test, 1 by the type checker, 1 with a reason why not, 2 survived/);
+  assert.equal(code, 1);
+});
