@@ -23,9 +23,14 @@ async function runFiles(tier: Tier, files: readonly string[], scratch: string): 
   return { ...checkAllRan(readResult(report, files, exitCode), files), failures: [] };
 }
 
-async function runShards(tier: Tier, files: readonly string[], scratch: string): Promise<Result> {
-  const shards = Map.groupBy(files, (_, index) => index % (tier.shards ?? 1)).values();
-  return mergeResults(await Promise.all(shards.map((shard) => runFiles(tier, shard, scratch))));
+async function runTier(tier: Tier, files: readonly string[], scratch: string): Promise<Result> {
+  const { globalSetup: _, ...withoutSetup } = tier;
+  const own = files.filter((file) => tier.withOwnServers?.includes(file));
+  const sharing = files.filter((file) => !own.includes(file));
+  return mergeResults([
+    ...(sharing.length === 0 ? [] : [await runFiles(tier, sharing, scratch)]),
+    ...(own.length === 0 ? [] : [await runFiles(withoutSetup, own, scratch)]),
+  ]);
 }
 
 const [name = "", ...given] = process.argv.slice(2);
@@ -38,9 +43,9 @@ for (const file of files) if (!all.includes(file)) refuse(`${file} is not among 
 stopChildrenOnExit();
 const scratch = mkdtempSync(join(tmpdir(), "countersign-tier-"));
 process.on("exit", () => rmSync(scratch, { recursive: true, force: true }));
-const first = await runShards(tier, files, scratch);
+const first = await runTier(tier, files, scratch);
 print(formatFailures(first));
-const { result, flakyFiles } = await retryFailedFiles(first, (failed) => runFiles(tier, failed, scratch), process.env);
+const { result, flakyFiles } = await retryFailedFiles(first, (failed) => runTier(tier, failed, scratch), process.env);
 print(formatTotal(result, `${process.uptime().toFixed(0)} s`));
 print(formatFlaky(flakyFiles));
 process.exitCode = hasPassed(result) ? 0 : 1;

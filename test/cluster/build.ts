@@ -1,4 +1,5 @@
 // Builds the test bed's programs that are missing, one after another, into a cache named by version and pins.
+// As a program it builds those that its arguments name, or all.
 import { spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { access, constants, mkdir, rename, rm, stat } from "node:fs/promises";
@@ -8,6 +9,7 @@ import {
   type ClusterComponent,
   type Component,
   type ComponentName,
+  clusterComponents,
   components,
   type PinnedComponent,
   pinned,
@@ -24,24 +26,13 @@ export type BuildSettings = {
   readonly say: (line: string) => void;
 };
 
-/** The others are no part of a cluster. */
-const everyProgram: readonly ClusterComponent[] = [
-  "kube-apiserver",
-  "kube-controller-manager",
-  "kube-scheduler",
-  "kubectl",
-  "etcd",
-  "kwok",
-  "metrics-server",
-];
-
 /**
  * Every program of a cluster, ready to run: from KUBEBUILDER_ASSETS where that directory holds it, else from the cache,
  * else built now (about ten minutes on two idle cores the first time). A program appears under its name only when it
  * is whole. Doing it twice, also at the same time, builds once. Throws when Go is missing or a build fails.
  */
 export async function binariesFor(settings: BuildSettings): Promise<Binaries> {
-  return Object.fromEntries(await programsFor(settings, everyProgram)) as Binaries;
+  return Object.fromEntries(await programsFor(settings, clusterComponents)) as Binaries;
 }
 
 /** As `binariesFor`, for some of the programs only. */
@@ -167,8 +158,11 @@ async function isExecutable(path: string): Promise<boolean> {
 
 if (import.meta.main) {
   const say = (line: string) => process.stderr.write(`test bed: ${line}\n`);
-  const every = components.filter(({ isOnDemand }) => !isOnDemand).map(({ name }) => name);
-  for (const [name, path] of await programsFor({ environment: process.env, say }, every)) {
+  const every = components.map(({ name }) => name);
+  const given = process.argv.slice(2);
+  const wanted = every.filter((name) => given.length === 0 || given.includes(name));
+  if (wanted.length < new Set(given).size) throw new Error(`The programs are ${every.join(", ")}.`);
+  for (const [name, path] of await programsFor({ environment: process.env, say }, wanted)) {
     process.stdout.write(`${name} ${path}\n`);
   }
 }

@@ -21,19 +21,20 @@ export type Component = {
   readonly requires: string;
   /** Linker flags for a version such as `v1.36.3`, so that the program says its version as a release would. */
   readonly stamp: (version: string) => readonly string[];
-  /** Built only when a test asks for it by name: `build.ts`, and with it CI, leave it out. */
-  readonly isOnDemand?: true;
 };
 
 /** What a cluster is started of; the others are tools of some tests, which ask for them by name. */
-export type ClusterComponent =
-  | "kube-apiserver"
-  | "kube-controller-manager"
-  | "kube-scheduler"
-  | "kubectl"
-  | "etcd"
-  | "kwok"
-  | "metrics-server";
+export const clusterComponents = [
+  "kube-apiserver",
+  "kube-controller-manager",
+  "kube-scheduler",
+  "kubectl",
+  "etcd",
+  "kwok",
+  "metrics-server",
+] as const;
+
+export type ClusterComponent = (typeof clusterComponents)[number];
 
 export type ComponentName =
   | ClusterComponent
@@ -62,7 +63,6 @@ const fluxController = (name: "source-controller" | "kustomize-controller"): Com
   package: `github.com/fluxcd/${name}`,
   requires: `github.com/fluxcd/${name}`,
   stamp: () => [],
-  isOnDemand: true,
 });
 
 // In order of build: the first compiles most of what the next three share.

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { test } from "node:test";
+import { shortRun } from "../ci/short-run.ts";
 import { components, pinned } from "../cluster/components.ts";
 
 const read = (file: string) => readFileSync(file, "utf8");
@@ -12,8 +13,8 @@ const rows = page
   .filter((line) => line.startsWith("| "))
   .slice(1)
   .map((line) => {
-    const [, system = "", against = "", tiers = "", inCi = ""] = line.split("|").map((cell) => cell.trim());
-    return { system, against, tiers: tiers.replaceAll("`", "").split(" "), inCi };
+    const [, system = "", against = "", tiers = "", run = ""] = line.split("|").map((cell) => cell.trim());
+    return { system, against, tiers: tiers.replaceAll("`", "").split(" "), run };
   });
 const matchesIn = (pattern: RegExp, files: string) =>
   globSync(files).flatMap((file) => [...read(file).matchAll(pattern)].map(([, found = ""]) => found));
@@ -47,13 +48,13 @@ test("every system with a fake has a row, and one with tests on its real server 
   assert.deepEqual(lacking("test/integrations/*/*.systems.ts", real), []);
 });
 
-test("every tier in the table exists, and is in CI exactly where the table says so", () => {
+test("every tier in the table exists, and the short run has what the table says", () => {
   const { scripts } = JSON.parse(read("package.json")) as { readonly scripts: object };
-  const ci = read(".ci/run").replace(/^\s*#.*$/gm, "");
-  const wrong = rows.flatMap(({ system, tiers, inCi }) =>
-    tiers
-      .filter((tier) => !(`test:${tier}` in scripts) || new RegExp(`\\b${tier}\\b`).test(ci) !== (inCi === "yes"))
-      .map((tier) => `${system}: ${tier}`),
-  );
-  assert.deepEqual(wrong, []);
+  for (const { system, tiers, run } of rows) {
+    for (const tier of tiers) assert.ok(`test:${tier}` in scripts, `${system}: ${tier}`);
+    assert.match(run, /^(?:short|short: .+|`--all`)$/, system);
+    assert.equal(run === "short", tiers.join() === "full", system);
+    const inShortRun = tiers.flatMap((tier) => shortRun[tier] ?? []).map((file) => basename(file));
+    for (const [file] of run.matchAll(/[\w.-]+\.ts/g)) assert.ok(inShortRun.includes(file), `${system}: ${file}`);
+  }
 });

@@ -1,8 +1,8 @@
-// `npm run test:faults -- [--minutes N] [--seed N] [--part F2] [--replay FILE]`: runs and reports the fault tests.
+// `npm run test:faults -- [--minutes N] [--seed N] [--part F2] [--replay FILE] [FILE...]`: runs and reports the fault tests.
 import { spawn } from "node:child_process";
 import { copyFileSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { bundle, workers } from "../../deploy/bundle.ts";
@@ -11,7 +11,8 @@ import { givenSeed } from "./history/random.ts";
 import { reportsIn, tableOf } from "./history/report.ts";
 import { replay } from "./history/save.ts";
 
-const { values } = parseArgs({
+const { values, positionals } = parseArgs({
+  allowPositionals: true,
   options: {
     minutes: { type: "string", default: "10" },
     seed: { type: "string" },
@@ -34,11 +35,13 @@ if (values.replay !== undefined) {
 /** Round after round with new seeds, as long as there is time for another like the last; the first failure ends it. */
 async function programme(minutes: number): Promise<number> {
   const folder = fileURLToPath(new URL(".", import.meta.url));
-  const files = readdirSync(folder)
+  const all = readdirSync(folder)
     .filter(
       (name) => name.endsWith(".faults.ts") && (values.part === undefined || name.startsWith(partFile(values.part))),
     )
     .map((name) => join(folder, name));
+  const files = positionals.length === 0 ? all : positionals.map((file) => resolve(file));
+  for (const file of files) if (!all.includes(file)) throw new Error(`${file} is no part of the fault programme`);
   if (files.length === 0) throw new Error(`there is no part ${values.part}`);
   const reports = mkdtempSync(join(tmpdir(), "countersign-faults-"));
   const report = join(reports, "report.jsonl");
@@ -93,5 +96,5 @@ function tests(files: readonly string[], env: Readonly<Record<string, string>>):
     stdio: "inherit",
     env: { ...process.env, ...env },
   });
-  return new Promise((resolve) => run.on("exit", (code) => resolve(code ?? 1)));
+  return new Promise((end) => run.on("exit", (code) => end(code ?? 1)));
 }

@@ -61,13 +61,13 @@ test("a tier retries the file that failed, also by a test defined elsewhere, aft
   assert.equal(code, 0);
 });
 
-test("the real tier runs each file once, in two shards with a global set-up each", async (t) => {
-  const files = Object.fromEntries(["a", "b", "c"].map((name) => [`test/${name}.real.ts`, countingTest(name, 0)]));
+test("a file with a control plane of its own runs after the shared one has stopped", async (t) => {
+  const names = ["a", "git", "z"];
+  const files = Object.fromEntries(names.map((name) => [`test/scenarios/${name}.real.ts`, countingTest(name, 0)]));
   const project = makeProject(t, { "test/cluster/global.ts": globalSetup, ...files });
   const { code, output } = await project.start("test/run-tier.ts", ["real"]).ended;
   assert.match(output, /PASSED: 3 tests passed, 0 failed; 3 files/);
-  assert.deepEqual(project.lines("runs").toSorted(), ["a", "b", "c", "set-up", "set-up", "teardown", "teardown"]);
-  assert.equal(code, 0);
+  assert.deepEqual([code, project.lines("runs")], [0, ["set-up", "a", "z", "teardown", "git"]]);
 });
 
 for (const hook of ["globalSetup", "globalTeardown"])

@@ -5,10 +5,10 @@ export interface Tier {
   readonly timeoutMs: number;
   /** Starts what all files of a run share. */
   readonly globalSetup?: string;
-  /** How many files run at once. Absent: as many as there are cores, less one. */
-  readonly concurrency?: number;
-  /** Splits the files among this many runs at once, each with its own global set-up. For files that mostly wait. */
-  readonly shards?: number;
+  /** How many files run at once. */
+  readonly concurrency: number;
+  /** These start the same servers for themselves, so they run after the shared ones have stopped. */
+  readonly withOwnServers?: readonly string[];
 }
 
 export const tiers: Readonly<Record<string, Tier>> = {
@@ -16,8 +16,23 @@ export const tiers: Readonly<Record<string, Tier>> = {
   browser: { timeoutMs: 600_000, globalSetup: "test/browser/global.ts", concurrency: 2 },
   postgres: { timeoutMs: 300_000, globalSetup: "test/postgres/global.ts", concurrency: 1 },
   queues: { timeoutMs: 300_000, globalSetup: "test/queues/global.ts", concurrency: 1 },
-  real: { timeoutMs: 1_800_000, globalSetup: "test/cluster/global.ts", concurrency: 1, shards: 2 },
-  systems: { timeoutMs: 300_000 },
+  real: {
+    timeoutMs: 1_800_000,
+    globalSetup: "test/cluster/global.ts",
+    concurrency: 1,
+    withOwnServers: [
+      "test/commands/diagnose/causes.real.ts",
+      "test/commands/diagnose/fixes.real.ts",
+      "test/commands/diagnose/staged.real.ts",
+      "test/contracts/argo-cd-company.real.ts",
+      "test/deploy/documented.real.ts",
+      "test/deploy/init-chart.real.ts",
+      "test/scenarios/git.real.ts",
+      "test/scenarios/init.real.ts",
+      "test/scenarios/ordinary-company.real.ts",
+    ],
+  },
+  systems: { timeoutMs: 300_000, concurrency: 1 },
 };
 
 export const findTierFiles = (name: string): readonly string[] => globSync(`test/**/*.${name}.ts`).toSorted();
@@ -26,6 +41,6 @@ export function tierFlags({ timeoutMs, globalSetup, concurrency }: Tier): readon
   return [
     `--test-timeout=${timeoutMs}`,
     ...(globalSetup === undefined ? [] : [`--test-global-setup=${globalSetup}`]),
-    ...(concurrency === undefined ? [] : [`--test-concurrency=${concurrency}`]),
+    `--test-concurrency=${concurrency}`,
   ];
 }

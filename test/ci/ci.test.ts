@@ -1,0 +1,110 @@
+// What `.ci/run` runs and leaves out, and how it ends.
+import assert from "node:assert/strict";
+import { globSync, readFileSync } from "node:fs";
+import { test } from "node:test";
+import { parse } from "yaml";
+import { findTierFiles } from "../runner/tiers.ts";
+import { executeCi, hasPassed, type Machine } from "./execute.ts";
+import { planCi, tierNames } from "./plan.ts";
+import { shortRun } from "./short-run.ts";
+import { formatSummary } from "./summary.ts";
+
+/** Each command takes ten seconds. One that `failing` matches fails. */
+async function runCi(args: readonly string[], { failing = /^$/, isInstalled = true, flaky = "" } = {}) {
+  const calls: string[] = [];
+  let seconds = 0;
+  const end = async (call: string) => {
+    seconds += 10;
+    return !failing.test(call);
+  };
+  const machine: Machine = {
+    run: (command) => end(calls[calls.push(command.join(" ")) - 1] ?? ""),
+    start(command) {
+      calls.push(`beside: ${command.join(" ")}`);
+      return () => end(command.join(" "));
+    },
+    isInstalled: () => isInstalled,
+    installPackage: () => end(calls[calls.push("pack") - 1] ?? ""),
+    seconds: () => seconds,
+  };
+  const plan = planCi(args);
+  const rows = await executeCi(plan, machine);
+  return { calls, hasPassed: hasPassed(rows), summary: formatSummary(plan, rows, flaky) };
+}
+
+const scriptsIn = (calls: readonly string[]) => calls.flatMap((call) => /^npm (?:run )?(\S+)/.exec(call)?.[1] ?? []);
+
+test("the short run has the README's command, all other default tests, and the listed files of four tiers", async () => {
+  const { calls, hasPassed } = await runCi([]);
+  assert.deepEqual(scriptsIn(calls), [
+    "test",
+    "test:full",
+    "test:postgres",
+    "test:browser",
+    "test:faults",
+    "test:real",
+  ]);
+  for (const [tier, files] of Object.entries(shortRun)) {
+    assert.ok(calls.find((call) => call.includes(`test:${tier} `))?.endsWith(files.join(" ")), tier);
+    for (const file of files) assert.ok(findTierFiles(tier).includes(file), `${file} is no file of ${tier}`);
+  }
+  assert.equal(hasPassed, true);
+});
+
+test("the short run has every test of what was released", () => {
+  const slow = globSync("test/released/**/*.*.ts").filter((file) => !file.endsWith(".test.ts"));
+  assert.ok(slow.length > 0);
+  for (const file of slow) assert.ok(Object.values(shortRun).flat().includes(file), file);
+});
+
+test("--all runs every test script but the mutation run once, and names no files", async () => {
+  const { calls } = await runCi(["--all"]);
+  const scripts = Object.keys(JSON.parse(readFileSync("package.json", "utf8")).scripts);
+  const wanted = scripts.filter((name) => /^(test|bench)/.test(name) && name !== "test:mutation");
+  assert.deepEqual(scriptsIn(calls).toSorted(), wanted.toSorted());
+  assert.doesNotMatch(calls.filter((call) => call.startsWith("npm")).join(" "), /\.ts\b/);
+});
+
+test("the run ends with each tier's seconds, what was left out, and the files that needed a second try", async () => {
+  const { summary } = await runCi([], { flaky: "FLAKY: one file\n" });
+  assert.match(summary, /^Left out of real: .*\bspark\b/m);
+  assert.match(summary, /^real +10 {2}passed +\d+ files left out$/m);
+  assert.match(summary, /^controllers +0 {2}left out$/m);
+  assert.match(summary, /^the short run +80 {2}passed .*\n\nFLAKY: one file$/m);
+});
+
+test("a tier that fails fails the run, is not repeated, and does not stop the others", async () => {
+  const passing = await runCi(["--all"]);
+  for (const script of scriptsIn(passing.calls)) {
+    const { calls, hasPassed, summary } = await runCi(["--all"], { failing: new RegExp(`^npm (run )?${script}( |$)`) });
+    assert.deepEqual([calls, hasPassed], [passing.calls, false], script);
+    assert.match(summary, /^the whole run +\d+ {2}FAILED/m);
+  }
+});
+
+test("a tier whose programs can't be had is not run, and fails the run", async () => {
+  for (const failing of [/apt-get/, /build\.ts/, /^pack$/]) {
+    const { calls, hasPassed, summary } = await runCi(["real"], { failing, isInstalled: false });
+    assert.deepEqual([scriptsIn(calls), hasPassed], [[], false]);
+    assert.match(summary, /^real +0 {2}NOT RUN/m);
+  }
+});
+
+test("a run of some tiers installs and builds only what those need", async () => {
+  const { calls } = await runCi(["browser"], { isInstalled: false });
+  assert.match(calls.join("\n"), /^beside: .*--no-install-recommends chromium\npack\nnpm run test:browser [^\n]+$/);
+  assert.throws(() => planCi(["queues"]), /The short run has no tier "queues"/);
+});
+
+test("the workflows have a job for each tier of their run", () => {
+  for (const [file, isAll] of [
+    ["ci.yml", false],
+    ["nightly.yml", true],
+  ] as const) {
+    const { jobs } = parse(readFileSync(`.github/workflows/${file}`, "utf8"));
+    const tiers = Object.values<{ strategy?: { matrix: { tier: string[] } } }>(jobs).flatMap(
+      (job) => job.strategy?.matrix.tier ?? [],
+    );
+    assert.deepEqual(tiers.toSorted(), tierNames(isAll).toSorted(), file);
+  }
+});

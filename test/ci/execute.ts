@@ -1,0 +1,69 @@
+// Runs the tiers of a plan one after another, so that only one of them has servers running at a time.
+import type { DebianPackage } from "./debian.ts";
+import { installCommand } from "./debian.ts";
+import type { CiPlan, PlannedTier } from "./plan.ts";
+
+export interface Row {
+  readonly name: string;
+  readonly seconds: number;
+  readonly result: "passed" | "FAILED" | "NOT RUN" | "left out";
+  readonly note: string;
+}
+
+export interface Machine {
+  /** Whether the command passed. */
+  run(command: readonly string[]): Promise<boolean>;
+  /** Starts the command beside the others. The returned function waits for it, and prints its output. */
+  start(command: readonly string[]): () => Promise<boolean>;
+  isInstalled(name: DebianPackage): boolean;
+  installPackage(): Promise<boolean>;
+  seconds(): number;
+}
+
+/** A failed tier does not stop the later ones: one run shows all that is wrong. */
+export async function executeCi({ tiers }: CiPlan, machine: Machine): Promise<readonly Row[]> {
+  const rows: Row[] = [];
+  const step = async (name: string, note: string, work: () => Promise<boolean>): Promise<boolean> => {
+    const began = machine.seconds();
+    const hasPassed = await work();
+    rows.push({ name, seconds: machine.seconds() - began, result: hasPassed ? "passed" : "FAILED", note });
+    return hasPassed;
+  };
+  const once = (name: string, note: string, work: () => Promise<boolean>): (() => Promise<boolean>) => {
+    let done: Promise<boolean> | undefined;
+    return () => (done ??= step(name, note, work));
+  };
+  const missing = [...new Set(tiers.flatMap(({ packages }) => packages))].filter((name) => !machine.isInstalled(name));
+  const programs = [...new Set(tiers.flatMap((tier) => tier.programs))];
+  // Both start now, and take what time the first tiers leave. Their rows show how long a tier still had to wait.
+  const build = ["nice", "-n", "19", "node", "test/cluster/build.ts", ...programs];
+  const nothing = async (): Promise<boolean> => true;
+  const installed = once(
+    "Debian packages",
+    "waited for",
+    missing.length ? machine.start(installCommand(missing)) : nothing,
+  );
+  const built = once("Go programs", "waited for", programs.length > 0 ? machine.start(build) : nothing);
+  const packed = once("npm package", "built, packed and installed", () => machine.installPackage());
+  const isReady = async (tier: PlannedTier): Promise<boolean> =>
+    (!tier.packages.some((name) => missing.includes(name)) || (await installed())) &&
+    (tier.programs.length === 0 || (await built())) &&
+    (!tier.usesPackage || (await packed()));
+
+  for (const tier of tiers) {
+    const { name, commands, leftOut } = tier;
+    if (commands.length === 0) rows.push({ name, seconds: 0, result: "left out", note: "" });
+    else if (!(await isReady(tier)))
+      rows.push({ name, seconds: 0, result: "NOT RUN", note: "what it needs is missing" });
+    else
+      for (const command of commands) {
+        const note =
+          commands.length > 1 ? command.join(" ") : leftOut.length > 0 ? `${leftOut.length} files left out` : "";
+        await step(name, note, () => machine.run(command));
+      }
+  }
+  return rows;
+}
+
+export const hasPassed = (rows: readonly Row[]): boolean =>
+  rows.every(({ result }) => result === "passed" || result === "left out");

@@ -1,0 +1,65 @@
+// The program behind `.ci/run`, which has run `npm ci`.
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { runChild, stopChildrenOnExit } from "../runner/children.ts";
+import { print } from "../runner/format.ts";
+import { installedPackage } from "../support/installed.ts";
+import { isInstalled } from "./debian.ts";
+import { executeCi, hasPassed, type Machine, type Row } from "./execute.ts";
+import { type CiPlan, planCi, usage } from "./plan.ts";
+import { formatSummary } from "./summary.ts";
+
+function readPlan(args: readonly string[]): CiPlan {
+  if (args.includes("--help")) {
+    print(usage);
+    process.exit(0);
+  }
+  try {
+    return planCi(args);
+  } catch (error) {
+    process.stderr.write(`${(error as Error).message}\n\n${usage}\n`);
+    process.exit(2);
+  }
+}
+
+const plan = readPlan(process.argv.slice(2));
+stopChildrenOnExit();
+const logs = mkdtempSync(join(tmpdir(), "countersign-ci-"));
+process.on("exit", () => rmSync(logs, { recursive: true, force: true }));
+
+// The runners try a failed file once more, and name it in this log. The fault programme and the benchmarks have no retry.
+const flakyLog = join(logs, "flaky");
+writeFileSync(flakyLog, "");
+Object.assign(process.env, { TEST_RETRY: "1", TEST_FLAKY_LOG: flakyLog }, plan.isAll && { PROPERTY_RUNS: "full" });
+
+function fail(error: unknown): false {
+  print(String(error));
+  return false;
+}
+
+const passes = ([program = "", ...args]: readonly string[], more: { logFile?: string } = {}): Promise<boolean> =>
+  runChild(program, args, { env: process.env, ...more }).then((code) => code === 0, fail);
+
+const machine: Machine = {
+  run(command) {
+    print(`\n== ${command.join(" ")}`);
+    return passes(command);
+  },
+  start(command) {
+    const logFile = join(mkdtempSync(join(logs, "beside-")), "output");
+    const running = passes(command, { logFile });
+    return () => {
+      print(`\n== ${command.join(" ")}`);
+      return running.finally(() => print(readFileSync(logFile, "utf8").trimEnd()));
+    };
+  },
+  isInstalled,
+  installPackage: () => installedPackage().then(() => true, fail),
+  seconds: () => process.uptime(),
+};
+
+const npmCi: Row = { name: "npm ci", seconds: Number(process.env.CI_INSTALL_SECONDS ?? 0), result: "passed", note: "" };
+const rows = [npmCi, ...(await executeCi(plan, machine))];
+print(formatSummary(plan, rows, readFileSync(flakyLog, "utf8")));
+process.exit(hasPassed(rows) ? 0 : 1);

@@ -1,0 +1,26 @@
+// The end of a CI run's output: what was left out, each tier with its seconds, and the files that needed a second try.
+import { basename } from "node:path";
+import { hasPassed, type Row } from "./execute.ts";
+import type { CiPlan } from "./plan.ts";
+
+export function formatSummary({ isAll, tiers }: CiPlan, rows: readonly Row[], flaky: string): string {
+  const leftOut = tiers
+    .filter((tier) => tier.leftOut.length > 0)
+    .map(
+      ({ name, leftOut }) => `Left out of ${name}: ${leftOut.map((file) => basename(file, `.${name}.ts`)).join(" ")}`,
+    );
+  const total: Row = {
+    name: isAll ? "the whole run" : "the short run",
+    seconds: rows.reduce((sum, { seconds }) => sum + seconds, 0),
+    result: hasPassed(rows) ? "passed" : "FAILED",
+    note: isAll ? "" : ".ci/run --all runs what was left out",
+  };
+  const table = [
+    formatLine("tier", "seconds", "result", ""),
+    ...[...rows, total].map(({ name, seconds, result, note }) => formatLine(name, seconds.toFixed(0), result, note)),
+  ];
+  return ["", ...leftOut, "", ...table, "", flaky.trim() || "No file needed a second try."].join("\n");
+}
+
+const formatLine = (name: string, seconds: string, result: string, note: string): string =>
+  `${name.padEnd(16)}${seconds.padStart(8)}  ${result.padEnd(10)}${note}`.trimEnd();

@@ -1,0 +1,90 @@
+// The tiers of a CI run in their order, with their commands and with what must be installed or built for them.
+import { type ComponentName, clusterComponents } from "../cluster/components.ts";
+import type { DebianPackage } from "./debian.ts";
+
+export interface Needs {
+  readonly packages?: readonly DebianPackage[];
+  /** Built from Go modules, once for a machine. */
+  readonly programs?: readonly ComponentName[];
+}
+
+export interface CiTier {
+  readonly name: string;
+  /** The arguments of npm. In the short run the tier's files follow them. */
+  readonly commands: readonly (readonly string[])[];
+  readonly needs?: Needs;
+  /** What only `--all` needs besides. */
+  readonly needsForAll?: Needs;
+  /** It runs the packed and installed program. */
+  readonly usesPackage?: true;
+}
+
+/** Those that need Go programs come last, so that a new machine builds them meanwhile. */
+export const ciTiers: readonly CiTier[] = [
+  // The README's command, and then every file that it leaves out.
+  { name: "default", commands: [["test"], ["run", "test:full", "--", "--skip-quick"]] },
+  {
+    name: "postgres",
+    commands: [["run", "test:postgres", "--"]],
+    needs: { packages: ["postgresql", "openssl"] },
+    needsForAll: { packages: ["pgbouncer"] },
+  },
+  {
+    name: "queues",
+    commands: [["run", "test:queues", "--"]],
+    needs: { packages: ["postgresql", "redis-server", "openssl"] },
+  },
+  { name: "browser", commands: [["run", "test:browser", "--"]], needs: { packages: ["chromium"] }, usesPackage: true },
+  {
+    name: "faults",
+    commands: [["run", "test:faults", "--", "--minutes", "1"]],
+    needs: { packages: ["postgresql", "openssl", "faketime", "redis-server"] },
+  },
+  {
+    name: "real",
+    commands: [["run", "test:real", "--"]],
+    needs: {
+      packages: ["redis-server", "tinyproxy-bin", "openssl", "procps"],
+      programs: [...clusterComponents, "helm", "argo-cd"],
+    },
+    needsForAll: {
+      packages: ["postgresql", "prometheus", "prometheus-alertmanager", "docker-registry", "curl", "maven", "unzip"],
+      programs: ["argo-rollouts", "kube-state-metrics"],
+    },
+    usesPackage: true,
+  },
+  {
+    name: "systems",
+    commands: [["run", "test:systems", "--"]],
+    needs: {
+      packages: [
+        "prometheus",
+        "prometheus-alertmanager",
+        "nats-server",
+        "tinyproxy-bin",
+        "awscli",
+        "docker-registry",
+        "openssl",
+        "curl",
+        "maven",
+        "unzip",
+        "zstd",
+      ],
+      programs: ["helm", "victoria-logs", "nats-server"],
+    },
+  },
+  {
+    name: "controllers",
+    commands: [["run", "test:controllers"]],
+    needs: {
+      packages: ["redis-server"],
+      programs: [...clusterComponents, "helm", "argo-cd", "source-controller", "kustomize-controller"],
+    },
+  },
+  { name: "image", commands: [["run", "test:image"]], needs: { packages: ["tini"], programs: clusterComponents } },
+  {
+    name: "bench",
+    commands: [["run", "bench", "--", "--quick", "--guards"]],
+    needs: { packages: ["postgresql", "nats-server", "procps"], programs: ["kubectl"] },
+  },
+];
