@@ -1,12 +1,13 @@
 // A clock that runs many times faster than real time, for scenarios that are not about Slack's rate limits.
 
 import type { Clock } from "../../src/core/ports/clock.ts";
-import { systemClock } from "../../src/core/time/system-clock.ts";
+import { JumpClock } from "./jump-clock.ts";
 
 export function fastClock(times: number): Clock {
-  const startedAt = systemClock.now();
+  const base = new JumpClock();
+  const startedAt = base.now();
   return {
-    now: () => Math.floor(startedAt + (systemClock.now() - startedAt) * times),
-    wait: (ms, signal) => systemClock.wait(Math.ceil(ms / times), signal),
+    now: () => Math.floor(startedAt + (base.now() - startedAt) * times),
+    wait: (ms, signal) => base.wait(Math.ceil(ms / times), signal),
   };
 }

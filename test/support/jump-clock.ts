@@ -1,47 +1,122 @@
-// A real-time clock that a test can move forward. A jump wakes every wait that falls due.
+// The default clock of a whole bot. Its timers fire only while the process is idle, and a test can move it forward.
+// It shows real time, as the sample cluster, the local Slack and tokens do. After a stall it is behind, and catches up timer by timer.
 import type { Clock } from "../../src/core/ports/clock.ts";
+import { beginWork, trackWork, untilQuiet } from "./work-in-flight.ts";
+
+/** The other tiers have servers in other processes, whose work this one can't see. They stay on real time. */
+export const isDefaultSuite = process.argv.slice(1).some((file) => /(\.test|\bshard)\.ts$/.test(file));
+
+/** Shorter waits are pauses between polls. The bot's shortest time-out is this long. */
+const heldFromMs = 200;
+/** The time stops this far past a timer that has not fired. So a lease, 10 s at least, can't end before its renewal. */
+const maxLateMs = 5_000;
+/** A test that keeps the process busy until a timer has fired would otherwise never end. */
+export const maxHeldLooks = 300;
+
+interface Waiting {
+  readonly ms: number;
+  readonly dueAt: number;
+  readonly isHeld: boolean;
+  readonly done: () => void;
+  timer?: NodeJS.Timeout;
+}
 
 export class JumpClock implements Clock {
+  readonly #isReal: boolean;
+  readonly #waiting = new Set<Waiting>();
   #ahead = 0;
-  readonly #waiting = new Set<() => void>();
-  readonly #lengths = new Map<() => void, number>();
+  #shown = 0;
+  /** When the first held timer is due; null if that must be looked up again. */
+  #firstDueAt: number | null = null;
+  #isCatchingUp = false;
+  /** After a stall: when the timers were due whose work is under way. It holds the time back until they are set again. */
+  #firedDueAt = Infinity;
 
-  now(): number {
-    return Date.now() + this.#ahead;
+  /** With "real", timers fire on time whatever the process does. */
+  constructor(time: "idle" | "real" = isDefaultSuite ? "idle" : "real") {
+    this.#isReal = time === "real";
+    if (!this.#isReal) trackWork();
   }
 
+  now(): number {
+    if (this.#isReal) return this.#real();
+    const limit = Math.min(this.#firstDue(), this.#firedDueAt) + maxLateMs;
+    this.#shown = Math.max(this.#shown, Math.min(this.#real(), limit));
+    return this.#shown;
+  }
+
+  /** Ends every wait that falls due, at once: also the time-outs of calls under way, unless the test has waited for `idle`. */
   jump(ms: number): void {
+    const to = this.now() + ms;
+    this.#shown = to;
     this.#ahead += ms;
-    for (const look of [...this.#waiting]) look();
+    this.#firedDueAt += ms;
+    for (const one of [...this.#waiting]) {
+      if (one.isHeld && one.dueAt <= to) one.done();
+      else this.#arm(one);
+    }
   }
 
   /** Ends the waits of exactly this length without moving the time, so no lease runs out with them. */
   expire(ms: number): void {
-    for (const [done, length] of [...this.#lengths]) if (length === ms) done();
+    for (const one of [...this.#waiting]) if (one.ms === ms) one.done();
   }
 
   wait(ms: number, signal?: AbortSignal): Promise<void> {
-    const until = this.now() + ms;
     return new Promise((resolve) => {
       if (signal?.aborted === true) return resolve();
       const done = (): void => {
-        clearTimeout(timer);
-        this.#waiting.delete(look);
-        this.#lengths.delete(done);
+        clearTimeout(one.timer);
+        this.#waiting.delete(one);
+        if (one.dueAt === this.#firstDueAt) this.#firstDueAt = null;
         signal?.removeEventListener("abort", done);
         resolve();
       };
-      const look = (): void => {
-        clearTimeout(timer);
-        const left = until - this.now();
-        if (left <= 0) done();
-        else timer = setTimeout(look, Math.min(left, 2_147_483_647));
-      };
-      let timer: NodeJS.Timeout | undefined;
-      this.#waiting.add(look);
-      this.#lengths.set(done, ms);
+      const isHeld = !this.#isReal && ms >= heldFromMs;
+      const one: Waiting = { ms, dueAt: (isHeld ? this.now() : this.#real()) + ms, isHeld, done };
+      if (isHeld) this.#firstDueAt = Math.min(this.#firstDue(), one.dueAt);
+      this.#waiting.add(one);
       signal?.addEventListener("abort", done, { once: true });
-      look();
+      this.#arm(one);
     });
+  }
+
+  #real(): number {
+    return Date.now() + this.#ahead;
+  }
+
+  #firstDue(): number {
+    this.#firstDueAt ??= this.#heldUntil(Infinity).reduce((first, { dueAt }) => Math.min(first, dueAt), Infinity);
+    return this.#firstDueAt;
+  }
+
+  #heldUntil(time: number): Waiting[] {
+    return [...this.#waiting].filter(({ isHeld, dueAt }) => isHeld && dueAt <= time);
+  }
+
+  #arm(one: Waiting): void {
+    clearTimeout(one.timer);
+    const left = one.dueAt - this.#real();
+    if (left > 0) one.timer = setTimeout(() => this.#arm(one), Math.min(left, 2_147_483_647));
+    else if (!one.isHeld) one.done();
+    else if (!this.#isCatchingUp) void this.#catchUp();
+  }
+
+  /** Fires the due timers in order, and lets the work of each end before a later one fires. */
+  async #catchUp(): Promise<void> {
+    this.#isCatchingUp = true;
+    const end = beginWork("a timer that is due");
+    while (this.#firstDue() <= this.#real()) {
+      const dueBefore = this.now();
+      const isQuiet = await untilQuiet(maxHeldLooks);
+      const until = isQuiet ? Math.min(this.now(), this.#firstDue() + heldFromMs) : dueBefore;
+      const isBehind = this.#firstDue() + maxLateMs < this.#real();
+      if (isBehind) this.#firedDueAt = this.#firstDue();
+      for (const one of this.#heldUntil(until).sort((a, b) => a.dueAt - b.dueAt)) one.done();
+      if (isBehind) await untilQuiet(maxHeldLooks);
+      this.#firedDueAt = Infinity;
+    }
+    end();
+    this.#isCatchingUp = false;
   }
 }

@@ -10,6 +10,7 @@ import type { RequestEntry } from "../../demo/cluster/request-log.ts";
 import { DEMO_BOT, DEMO_BROKEN_IMAGES, demoTokens } from "../../demo/cluster/seed/demo.ts";
 import { demoConfig } from "../../demo/config.ts";
 import { pressablesOf } from "../../demo/slack/block-ids.ts";
+import { systemClock as realSlackClock, type Clock as SlackClock } from "../../demo/slack/clock.ts";
 import type { LocalSlack, LocalSlackOptions } from "../../demo/slack/local-slack.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
@@ -17,6 +18,7 @@ import type { Bot, BotOptions } from "../../src/app/bot.ts";
 import { startBot } from "../../src/app/start-bot.ts";
 import { hashRecord } from "../../src/audit/chain.ts";
 import { exportLines } from "../../src/audit/export.ts";
+import type { Clock } from "../../src/core/ports/clock.ts";
 import type { Log } from "../../src/core/ports/log.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import type { AuditRecord } from "../../src/core/records/audit.ts";
@@ -24,7 +26,10 @@ import { systemClock } from "../../src/core/time/system-clock.ts";
 import { stillWaiting } from "../../src/integrations/slack/receive/still-waiting.ts";
 import { pressOf } from "../../src/integrations/slack/render/controls.ts";
 import { openStore } from "../../src/store/open.ts";
+import { type RunningBot, untilIdle } from "./idle.ts";
+import { isDefaultSuite, JumpClock, maxHeldLooks } from "./jump-clock.ts";
 import { settledDemo } from "./settled-demo.ts";
+import { storeIn, trackWork, untilQuiet } from "./work-in-flight.ts";
 
 export const ana = "U0ANA0001";
 export const ben = "U0BEN0001";
@@ -50,6 +55,7 @@ export interface BotEnv {
   readonly configFile: string;
   readonly faults: readonly string[];
   readonly databaseUrl: string | null;
+  /** Without `clock`, the bot of a `*.test.ts` runs on a `JumpClock`. A test about real time passes `systemClock`. */
   startBot(
     options?: Pick<
       BotOptions,
@@ -58,6 +64,12 @@ export interface BotEnv {
       Partial<Pick<BotOptions, "config" | "secrets" | "log" | "pace" | "joins">>,
   ): Promise<Bot>;
   stopBot(): Promise<void>;
+  /**
+   * Resolves when the bot has caught up: it has handled what Slack and the cluster's watches sent, the store has answered, and due
+   * messages are posted. What is left waits for the clock, for a watch, or for an answer that the test holds back. Audit lines,
+   * retries and the reopening of a broken watch wait for the clock. For a bot on SQLite and the sample cluster, in this process.
+   */
+  idle(): Promise<void>;
   /** The card of the newest request that says so, in the approvals channel. */
   card(wanted: (message: Message) => boolean): Promise<Message>;
   /** The audit log of a stopped bot. */
@@ -116,12 +128,23 @@ export async function startBotEnv(t: Teardown, options: BotEnvOptions): Promise<
   const configFile = join(directory, "countersign.yaml");
   const text = demoConfig(directory, [{ name: "production", environment: "production", kubeconfig, context }]);
   writeFileSync(configFile, options.config?.(text) ?? text);
-  const slack = answersOnly(await startLocalSlack({ port: 0, limits: "off", ...options.slack }));
+  trackWork();
+  const slackClock = isDefaultSuite ? idleSlackClock : realSlackClock;
+  const slack = answersOnly(await startLocalSlack({ port: 0, limits: "off", clock: slackClock, ...options.slack }));
+  // A bot on PostgreSQL takes its time from there.
+  const byDefault = isDefaultSuite && (options.databaseUrl ?? null) === null ? { clock: new JumpClock() } : {};
+  let clock: Clock = systemClock;
   const faults: string[] = [];
   let bot: Bot | null = null;
   const stopBot = async (): Promise<void> => {
     await bot?.stop();
     bot = null;
+  };
+  const running = (): RunningBot | null => {
+    if (bot === null) return null;
+    const store = storeIn(join(directory, "data"));
+    if (store === undefined) throw new Error(`idle needs a bot whose store is SQLite in ${directory}/data`);
+    return { clock, store };
   };
   t.after(async () => {
     await stopBot();
@@ -140,6 +163,7 @@ export async function startBotEnv(t: Teardown, options: BotEnvOptions): Promise<
     databaseUrl: options.databaseUrl ?? null,
     async startBot(more = {}) {
       const { botToken, appToken, apiUrl } = slack;
+      clock = more.clock ?? byDefault.clock ?? systemClock;
       bot = await startBot({
         ...reloadableConfig(configFile),
         log: collecting(faults),
@@ -153,12 +177,14 @@ export async function startBotEnv(t: Teardown, options: BotEnvOptions): Promise<
         },
         // A test that leaves out Slack's rate limits waits for nothing else either, unless it asks to.
         joins: more.pace === undefined,
+        ...byDefault,
         ...more,
       });
       await slack.waitForConnections(1);
       return bot;
     },
     stopBot,
+    idle: () => untilIdle(running),
     card: (wanted) => slack.waitForMessage((message) => isCard(slack, message) && wanted(message), 60_000),
     records: () => withStore(directory, (store) => store.audit.list({ afterSeq: -1, limit: 10_000 })),
     exportLog: (file) =>
@@ -185,6 +211,19 @@ export async function startBotEnv(t: Teardown, options: BotEnvOptions): Promise<
     },
   };
 }
+
+/** Slack gives up on an acknowledgement only once the bot has nothing left to do. */
+const idleSlackClock: SlackClock = {
+  now: realSlackClock.now,
+  after(delayMs, run) {
+    let isCancelled = false;
+    const cancel = realSlackClock.after(delayMs, () => void untilQuiet(maxHeldLooks).then(() => isCancelled || run()));
+    return () => {
+      isCancelled = true;
+      cancel();
+    };
+  },
+};
 
 /** What `click` takes for the button or menu entry that stands for this route in a message. */
 export function actionIdOf(message: Message, route: string): string {
