@@ -7,7 +7,6 @@ import { type TestContext, test } from "node:test";
 import { auditCommand } from "../../src/audit/cli.ts";
 import { unzipped } from "../../src/audit/evidence/zip.ts";
 import { isDefaultBinding } from "../../src/features/access-reviews/model/gather.ts";
-import { waitUntilAllSent } from "../faults/history/idle.ts";
 import {
   approve,
   cardOf,
@@ -173,19 +172,19 @@ test("Guarantee (delivery): Revocations at an access review's deadline run under
   const { room } = await declareIncident(testEnv, "a leak --private");
   await testEnv.slack.as(ana).command(room, "/ops", `grant <@${dev}> read-logs on books for 4h because of the heron`);
   const asked = await waitForDirectMessage(here, ben, /waits to be approved/);
-  await waitUntilAllSent(testEnv);
+  await testEnv.idle();
   await approve(testEnv, ben, asked);
   await waitForCardText(testEnv, asked, /is done and verified/);
   await here.start("platform", "revoke");
   const list = await sendCommand(testEnv, finn, "access review");
   assert.match(list, /Grant r-\w+ of inc-/);
   assert.doesNotMatch(list, /read-logs|heron|dev@/);
-  await waitUntilAllSent(testEnv);
+  await testEnv.idle();
   clock.jump(2 * hour);
   const card = await testEnv.card(({ text }) => /Delete RoleBinding.*waits to be approved/.test(text));
   assert.match(messageText(card), /as the account runbooks/);
   assert.equal(isBound("left"), true);
-  await waitUntilAllSent(testEnv);
+  await testEnv.idle();
   await approve(testEnv, ben, card);
   await waitForCardText(testEnv, card, /is done and verified/);
   await withFastTime(clock, waitForDirectMessage(here, ana, /is over: 1 not revoked, 2 revoked/));

@@ -35,11 +35,11 @@ test("a pasted or corrected command is understood; an edit is answered once, and
   const [, id = ""] =
     /Before your edit, this message requested (r-\w+), which is waiting for approval/.exec(again.says) ?? [];
   assert.ok(again.says.includes(`/ops cancel ${id}`), again.says);
-  const cards = () => slack.messages("#platform-approvals").filter((one) => one.threadTs === undefined);
-  await slack.waitUntil(() => cards()[0], "the card");
 
   await say(`cancel ${id}`);
   const over = await edit(wrong.ts, "restart shop/search because it is slow");
   assert.match(over.says, /already handled as it was before your edit/);
-  assert.deepEqual(cards().map(idOf), [id]);
+  await testEnv.idle();
+  const cards = slack.messages("#platform-approvals").filter((one) => one.threadTs === undefined);
+  assert.deepEqual(cards.map(idOf), [id]);
 });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { pressablesOf } from "../../demo/slack/block-ids.ts";
 import type { Obj } from "../../demo/slack/records.ts";
-import { cardOf, messageText, requestIn, sendCommand, sendCommandUntilSettled } from "../support/chat.ts";
+import { cardOf, messageText, requestIn, sendCommand } from "../support/chat.ts";
 import { declareIncident, startIncidentTestEnv, until, waitForPost, withIncidents } from "../support/incidents.ts";
 import { ana, type BotEnv, ben, chloe, dev, eve, finn, slackViolationsOf } from "../support/test-env.ts";
 
@@ -83,7 +83,7 @@ test("Guarantee (policy): Home shows a broken workload only to those whom the po
     await slack.as(user).openHome();
     return (await slack.waitForHome(user, undefined, 30_000)).view.blocks as readonly Obj[];
   };
-  await sendCommandUntilSettled(testEnv, ana, "status", /Still loading/);
+  await testEnv.idle();
   const blocks = await homeOf(ana);
   assert.match(messageText({ text: "", blocks }), /Broken now.*slow pages.*shop\/checkout.*3 of 4 pods ready.*Why\?/s);
   assert.doesNotMatch(JSON.stringify(await homeOf(eve)), /checkout/);

@@ -1,7 +1,6 @@
 // Kills the bot while it calls approvers, and tests that the next start neither loses nor repeats a call.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { waitUntilAllSent } from "../faults/history/idle.ts";
 import { messageText } from "../support/chat.ts";
 import { CrashingBot } from "../support/crashing-bot.ts";
 import { ana, ben, chloe, finn, startTestEnv } from "../support/test-env.ts";
@@ -31,7 +30,7 @@ test("Guarantee (crashes): After a crash, each approver is called once for a wai
 
   await testEnv.startBot();
   await slack.waitUntil(() => calls().every(({ length }) => length > 0) || undefined, "all calls", 60_000);
-  await waitUntilAllSent(testEnv);
+  await testEnv.idle();
   for (const texts of calls()) {
     assert.equal(texts.length, 1, texts.join("\n"));
     assert.match(texts[0] ?? "", /^1 request waits for you: Restart cart.*Review and approve/s);

@@ -76,11 +76,13 @@ test("Guarantee (emergencies): A freeze refuses new changes, holds approved ones
   await approve(testEnv, ben, early);
   await waitForCardText(testEnv, early, /is approved/);
   await advanceTime({ testEnv, clock }, 4_000);
+  await testEnv.idle();
   assert.equal(writesOf(testEnv.cluster).length, 0, "what is approved waits for the end of the freeze");
   await advanceTime({ testEnv, clock }, 10 * minute);
   await waitForCardText(testEnv, early, /is done and verified/);
   assert.match(await sendCommand(testEnv, ana, "freezes"), /Nothing is frozen/);
   await advanceTime({ testEnv, clock }, minute);
+  await testEnv.idle();
   await testEnv.stopBot();
   const ended = (await testEnv.records()).filter((record) => record.code === "freeze.ended");
   assert.deepEqual(

@@ -3,7 +3,6 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { imageOf, manifestOf, manifestPath } from "../../demo/git/seed.ts";
 import { at, textAt } from "../../src/core/json/json.ts";
-import { waitUntilAllSent } from "../faults/history/idle.ts";
 import { approve, requestAndComplete, requestIn, saysOf, sendCommand, waitForCardText } from "../support/chat.ts";
 import { startCommitRuns, waitFor } from "../support/commit-runs.ts";
 import { CrashingBot } from "../support/crashing-bot.ts";
@@ -84,7 +83,7 @@ test("Guarantee (git): A request of a private incident gives its commit only its
   const id = requestIn((await waitForPost(env, room, /r-\w+ waits for/)).text);
   const find = () => env.slack.directMessages(ben).find(saysOf(id, "waits to be approved"));
   const card = await env.slack.waitUntil(find, "Ben's card", 60_000);
-  await waitUntilAllSent(env);
+  await env.idle();
   await approve(env, ben, card);
   await waitForCardText(env, card, done);
   assert.equal(repository.get("main").message, `Countersign request ${id}\n\nCountersign-Request: ${id}\n`);

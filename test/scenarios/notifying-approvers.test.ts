@@ -89,13 +89,15 @@ test("Guarantee (approvals): The bot asks on-call approvers first, then everybod
   const second = await said(testEnv, card, "still needs");
   assert.deepEqual(mentions(second).toSorted(), [ana, chloe, finn].toSorted(), "Ben has voted and is left alone");
   // A jump while Slack answers looks like an answer that never came.
-  await sendCommand(testEnv, eve, "approvals");
+  await testEnv.idle();
   clock.jump(10 * minute + rateLimitRefillMs);
   const third = await said(testEnv, card, "Nobody has answered yet");
   assert.deepEqual(mentions(third), [eve]);
   await testEnv.vote(chloe, card, "approve");
   await until(testEnv, card, "is done and verified");
+  await testEnv.idle();
   clock.jump(60 * minute);
+  await testEnv.idle();
   assert.equal(askedIn(testEnv, card), 3, "nobody is asked after the end");
   assert.deepEqual(errorsOf(testEnv), []);
   await testEnv.stopBot();

@@ -71,7 +71,7 @@ async function direct(user: string, id: string) {
     `${id} for ${user}`,
     30_000,
   );
-  await waitUntilAllSent(testEnv);
+  await testEnv.idle();
   return card;
 }
 
@@ -96,6 +96,7 @@ async function carriedOut(room: string, text: string, end = /is done/): Promise<
 
 /** Dev is no member and approves nothing. */
 async function assertUnseen(word: RegExp, ...channels: readonly string[]): Promise<void> {
+  // Audit lines too, which are held for some seconds.
   await waitUntilAllSent(testEnv);
   const messages = ["#general", "#payments", "#platform-approvals", audit, ...channels].flatMap((name) =>
     slack.messages(name),
@@ -202,7 +203,7 @@ test("Guarantee (incidents): An incident that is made private moves to a new cha
   await until(testEnv, () => slack.channel(room)?.members.includes(ana));
   await until(testEnv, () => slack.messages(old).find(({ ts }) => ts === summary.ts)?.text === `${id} is private.`);
   await waitForCardText(testEnv, card, /^r-\w+ belongs to the private incident inc-\d\.$/);
-  await waitUntilAllSent(testEnv);
+  await testEnv.idle();
   await direct(ben, request);
   const before = slack.messages(old).map(lineOf);
   await waitForEphemeral(testEnv, ana, /has left this channel/, () => type(old, "note canary"));

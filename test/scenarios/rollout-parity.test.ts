@@ -135,8 +135,7 @@ async function install(sort: keyof typeof kinds, name: string): Promise<void> {
 }
 await sendCommandUntilSettled(testEnv, ana, "changes recommender", /^(?!.*Rollout )/s);
 await Promise.all(names.flatMap((sort) => [install(sort, sort), install(sort, `${sort}-paused`)]));
-// The bot's cache follows the cluster a moment later.
-for (const name of names) await sendCommandUntilSettled(testEnv, ana, `status ${name}`, /^(?!.*2 of 2)/s);
+await testEnv.idle();
 
 test("the table has every verb that takes a Deployment", () => {
   const taking = [...verbs.values()].filter(({ params }) =>

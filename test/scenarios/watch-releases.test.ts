@@ -10,7 +10,6 @@ import { definitions, surroundings, website } from "../../demo/gitops/seed.ts";
 import { startRounds } from "../../demo/gitops/start.ts";
 import { numberAt, textAt } from "../../src/core/json/json.ts";
 import { until } from "../cluster/until.ts";
-import { waitUntilAllSent } from "../faults/history/idle.ts";
 import { approve, messageText, waitForCardText } from "../support/chat.ts";
 import { declareIncident, pressLabel } from "../support/incidents.ts";
 import { noRateLimit } from "../support/runbooks.ts";
@@ -164,7 +163,7 @@ test("Guarantee (watches): A release does not name a request of a private incide
   await env.slack.as(ana).command(room, "/ops", "restart quiet/vault");
   const isCard = ({ text }) => /Restart vault.*waits to be approved/.test(text);
   const copy = await env.slack.waitUntil(() => env.slack.directMessages(ben).find(isCard), "Ben's card", 60_000);
-  await waitUntilAllSent(env);
+  await env.idle();
   await approve(env, ben, copy);
   await waitForCardText(env, copy, /is done and verified/);
   const said = await told("#payments", /Restart of vault is healthy/);

@@ -2,7 +2,6 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { waitUntilAllSent } from "../faults/history/idle.ts";
 import {
   approve,
   messageText,
@@ -74,7 +73,7 @@ test("Guarantee (delivery): An upgrade window freezes everything outside its sco
     "the private card",
     60_000,
   );
-  await waitUntilAllSent(testEnv);
+  await testEnv.idle();
   await approve(testEnv, ben, card);
   await waitForCardText(testEnv, card, /is done/);
   await requestAndComplete(testEnv, ana, `window close ${name}`);

@@ -4,7 +4,7 @@ import { stringify } from "yaml";
 import { numberAt } from "../../src/core/json/json.ts";
 import { waitUntilAllSent } from "../faults/history/idle.ts";
 import { approve, idOf, messageText, oneApproval, requestChange } from "./chat.ts";
-import type { JumpClock } from "./jump-clock.ts";
+import { isDefaultSuite, type JumpClock } from "./jump-clock.ts";
 import { ana, type BotEnv, ben, type TestEnv } from "./test-env.ts";
 
 export const accountUser = "countersign-runbooks";
@@ -85,7 +85,7 @@ export const noRateLimit = { take: () => 0, giveBack: () => undefined, hold: () 
 
 /** Once nothing is on its way to Slack: a call that the clock jumps over times out, and is repeated much later. */
 export async function jumpWhenIdle(testEnv: BotEnv, clock: JumpClock, ms: () => number): Promise<void> {
-  await waitUntilAllSent(testEnv);
+  await (isDefaultSuite ? testEnv.idle() : waitUntilAllSent(testEnv));
   clock.jump(ms());
 }
 

@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { message } from "../../../src/core/messages/message.ts";
 import { phoneTable } from "../../../src/core/messages/phone-table.ts";
 import { messageLines } from "../../../src/features/agents/mcp/render.ts";
-import { sendCommandUntilSettled } from "../../support/chat.ts";
+import { sendCommand } from "../../support/chat.ts";
 import { callTool, textOf } from "../../support/mcp.ts";
 import { ana } from "../../support/test-env.ts";
 import { sharedWholeDemo } from "../../support/whole-demo.ts";
@@ -31,7 +31,8 @@ const tables: readonly (readonly [string, Record<string, string | boolean>, RegE
 ];
 
 test("each read gives an agent its table, also after a person has had the same answer", async () => {
-  assert.match(await sendCommandUntilSettled(testEnv, ana, "status shop", /Still loading/), /healthy workloads/);
+  await testEnv.idle();
+  assert.match(await sendCommand(testEnv, ana, "status shop"), /healthy workloads/);
   const agent = { url: testEnv.mcpUrl, token: testEnv.tokenFor(ana) };
   for (const [tool, args, table] of tables) assert.match(textOf(await callTool(agent, tool, args)), table);
   assert.match(textOf(await callTool(agent, "diagnose", { target: "checkout", why: true })), / \(\d+\)/);

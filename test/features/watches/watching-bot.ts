@@ -64,9 +64,10 @@ export async function startWatchingBot(t: TestContext, { section = {}, config = 
       .map(lineOf)
       .filter((text) => pattern.test(text));
   const directs = (user: string) => slack.directMessages(user).map(lineOf);
-  /** Moves the clock on until `read` finds something. A jump ends the calls under way, so the pauses between jumps grow. */
+  /** Moves the clock on until `read` finds something. The pauses between jumps grow, for what waits on real time. */
   const eventually = async (read: () => unknown, stepMs = 31_000) => {
     for (let pauseMs = 400; pauseMs < 30_000; pauseMs *= 1.5) {
+      await testEnv.idle();
       clock.jump(stepMs);
       for (const until = Date.now() + pauseMs; Date.now() < until; await longPause()) if (await read()) return;
     }
