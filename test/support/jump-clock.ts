@@ -4,7 +4,7 @@ import type { Clock } from "../../src/core/ports/clock.ts";
 import { beginWork, trackWork, untilQuiet } from "./work-in-flight.ts";
 
 /** The other tiers have servers in other processes, whose work this one can't see. They stay on real time. */
-export const isDefaultSuite = process.argv.slice(1).some((file) => /(\.test|\bshard)\.ts$/.test(file));
+export const isDefaultSuite = process.argv.slice(1).some((file) => /(\.test|\bshard|mutation\/worker)\.ts$/.test(file));
 
 /** Shorter waits are pauses between polls. The bot's shortest time-out is this long. */
 const heldFromMs = 200;
