@@ -48,16 +48,6 @@ describe("cluster start", () => {
     await rm(directory, { recursive: true }); // kept for its logs
   });
 
-  test("a control plane that finds a port taken is started anew, three times in all", async () => {
-    const homes = join(assets, "homes");
-    for (const { name } of components) await program(name, "exec sleep 300");
-    await program("kube-apiserver", `echo "$HOME" >> ${homes}; echo 'bind: address already in use' >&2; exit 1`);
-    await assert.rejects(start(), /address already in use/);
-    const directories = new Set((await readFile(homes, "utf8")).match(/^.*countersign-cluster.*$/gm));
-    for (const directory of directories) await rm(directory, { recursive: true });
-    assert.equal(directories.size, 3);
-  });
-
   test("joining a cluster that lacks some of our users names them", async () => {
     const users = ["admin", "alice"].map((user) => ({ context: user, user, token: "t" }));
     const text = kubeconfigText({ name: "theirs", server: "https://127.0.0.1:1", caPem: "CA" }, users, "admin");

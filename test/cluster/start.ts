@@ -32,15 +32,7 @@ export async function startTestCluster(settings: StartSettings = {}): Promise<Te
     say(error instanceof Error ? error.message : String(error));
     throw error;
   });
-  for (let tries = 1; ; tries += 1) {
-    try {
-      return await startOwnCluster(settings.name ?? "test", binaries, say);
-    } catch (error) {
-      // Seconds pass between choosing a port and listening on it, and any other process may get it meanwhile.
-      if (tries === 3 || !String(error).includes("address already in use")) throw error;
-      say("a port was taken; starting again on others");
-    }
-  }
+  return startOwnCluster(settings.name ?? "test", binaries, say);
 }
 
 async function startOwnCluster(name: string, binaries: Binaries, say: (line: string) => void): Promise<TestCluster> {

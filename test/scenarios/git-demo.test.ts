@@ -8,8 +8,8 @@ import { loadRepository } from "../../demo/git/persistence.ts";
 import { imageOf, manifestOf, manifestPath } from "../../demo/git/seed.ts";
 import { gitGreeting } from "../../demo/greeting.ts";
 import { mergeConfig, signInAll } from "../../demo/say/prepare.ts";
-import { freeAddresses } from "../../demo/sign-in/addresses.ts";
 import { type Demo, startDemo } from "../../demo/start.ts";
+import { freePort } from "../cluster/ports.ts";
 import { silent } from "../store/samples.ts";
 import { messageText, requestIn, saysOf, sendCommandUntilSettled } from "../support/chat.ts";
 import { actionIdOf, ana, ben, finn } from "../support/test-env.ts";
@@ -38,7 +38,7 @@ test("the demo sets an image by a pull request, and rolls it back after a restar
   const page = readFileSync(new URL("../../demo/README.md", import.meta.url), "utf8");
   for (const text of typed) assert.ok(page.includes(`\`${text}\``), text);
   const directory = mkdtempSync(join(tmpdir(), "countersign-demo-"));
-  const addresses = await freeAddresses({ botPort: 0, idpPort: 0 });
+  const addresses = { botPort: await freePort(), idpPort: await freePort() };
   writeFileSync(join(directory, "countersign.yaml"), mergeConfig(directory, addresses, null).text, { mode: 0o600 });
   await signInAll(join(directory, "data"), addresses, silent);
   const start = async () => {

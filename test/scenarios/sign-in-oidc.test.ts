@@ -1,22 +1,12 @@
 // Tests sign-in with the production adapters: first at the local Slack, then at the demo's identity provider.
 import assert from "node:assert/strict";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { test } from "node:test";
 import { startLocalIdp } from "../../demo/idp/idp.ts";
+import { freePort } from "../cluster/ports.ts";
 import { withMapping } from "../support/linked.ts";
 import { openPlainBrowser, type PlainPage } from "../support/plain-browser.ts";
 import { errorsOf } from "../support/scenario-steps.ts";
 import { ana, startTestEnv } from "../support/test-env.ts";
-
-/** A port that was free a moment ago: both providers must know the bot's address before it listens. */
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
 
 test("Ana signs in with Slack and at the company's provider, and whoami says so; Ben's browser cannot use her link", async (t) => {
   const port = await freePort();

@@ -1,11 +1,10 @@
 // Tests that the bot waits and says why when Slack is down, slow or refusing, and reports a revoked token at once.
 
 import assert from "node:assert/strict";
-import { once } from "node:events";
-import { createServer } from "node:net";
 import { test } from "node:test";
 import type { Fault } from "../../demo/slack/faults.ts";
 import type { Bot } from "../../src/app/bot.ts";
+import { freePort } from "../cluster/ports.ts";
 import { longPause } from "../support/pause.ts";
 import { recordingLog } from "../support/slack-harness.ts";
 import { ana, startTestEnv } from "../support/test-env.ts";
@@ -13,15 +12,6 @@ import { ana, startTestEnv } from "../support/test-env.ts";
 async function ready(port: number | null): Promise<{ readonly status: number; readonly text: string }> {
   const answer = await fetch(`http://127.0.0.1:${port}/readyz`);
   return { status: answer.status, text: await answer.text() };
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const address = server.address();
-  server.close();
-  await once(server, "close");
-  return typeof address === "object" && address !== null ? address.port : 0;
 }
 
 const faults: readonly (readonly [string, Fault, number])[] = [

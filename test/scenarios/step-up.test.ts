@@ -1,26 +1,16 @@
 // Tests that a top-tier request cannot be approved from Slack alone, only after both sign-ins.
 import assert from "node:assert/strict";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { type TestContext, test } from "node:test";
 import { startLocalIdp } from "../../demo/idp/idp.ts";
 import { SECURITY_KEY } from "../../demo/idp/people.ts";
 import type { Message } from "../../demo/slack/records.ts";
+import { freePort } from "../cluster/ports.ts";
 import { grantPrinted, viewBinding, withMapping } from "../support/linked.ts";
 import { openPlainBrowser, type PlainBrowser, type PlainPage } from "../support/plain-browser.ts";
 import { ask, errorsOf, seedDeployment, until, waitForFirstRevision } from "../support/scenario-steps.ts";
 import { ana, ben, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 const minute = 60_000;
-
-/** A port that was free a moment ago: both providers must know the bot's address before it listens. */
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
-}
 
 interface Arrived {
   readonly testEnv: TestEnv;

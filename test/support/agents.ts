@@ -7,7 +7,7 @@ import { DEMO_BOT } from "../../demo/cluster/seed/demo.ts";
 import { signInRights } from "../../demo/cluster/seed/rights.ts";
 import type { LocalIdp } from "../../demo/idp/idp.ts";
 import { type DirectoryPerson, demoPeople } from "../../demo/idp/people.ts";
-import { freeAddresses, originOf, type SignInAddresses } from "../../demo/sign-in/addresses.ts";
+import { originOf, type SignInAddresses } from "../../demo/sign-in/addresses.ts";
 import { agentsSection, identitySection, impersonationLines } from "../../demo/sign-in/section.ts";
 import { startDemoSignIn } from "../../demo/sign-in/start.ts";
 import { acceptFile, acceptLine } from "../../src/app/policy.ts";
@@ -17,6 +17,7 @@ import { type AgentScope, agentScopes } from "../../src/core/config/agent-oauth.
 import { newNonce } from "../../src/core/ids.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openStore } from "../../src/store/open.ts";
+import { freePort } from "../cluster/ports.ts";
 import { silent } from "../store/samples.ts";
 import {
   ana,
@@ -73,7 +74,7 @@ export async function sharedAgentTestEnv(options: AgentTestEnvOptions = {}): Pro
 
 /** `options.config` gets a text that ends with the section `agents`, so keys of it can be appended. */
 export async function startAgentTestEnv(t: Teardown, options: AgentTestEnvOptions = {}): Promise<AgentTestEnv> {
-  const addresses = await freeAddresses({ botPort: 0, idpPort: 0 });
+  const addresses = { botPort: await freePort(), idpPort: await freePort() };
   const { idp, slack, secrets, stop } = await startDemoSignIn(addresses);
   t.after(stop);
   const { config = (text: string) => text, unlinked = [], bot = {} } = options;

@@ -1,6 +1,7 @@
 // A TCP proxy that injects faults in either direction: delay, reset, black hole, cut after N bytes, half-close.
 import { createConnection, createServer, type Server, type Socket } from "node:net";
 import { cutOff } from "../../demo/slack/cut-off.ts";
+import { freePort } from "../cluster/ports.ts";
 
 /** `up`: from whoever connects to the server behind; `down`: what the server answers. */
 export type Direction = "up" | "down";
@@ -48,7 +49,7 @@ export async function startFaultProxy(target: {
     lines.add(line);
     line.ended.then(() => lines.delete(line));
   });
-  const port = await listening(server, target.listenOn ?? 0);
+  const port = await listening(server, target.listenOn ?? (await freePort()));
   const resetAll = (): void => {
     for (const line of lines) line.reset();
   };

@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mergeConfig, signInAll } from "../../demo/say/prepare.ts";
-import { freeAddresses } from "../../demo/sign-in/addresses.ts";
 import type { LocalSlack } from "../../demo/slack/local-slack.ts";
 import { startDemo } from "../../demo/start.ts";
 import { readConfig } from "../../src/cli/settings.ts";
 import type { Log } from "../../src/core/ports/log.ts";
+import { freePort } from "../cluster/ports.ts";
 import { sendCommandUntilSettled } from "./chat.ts";
 import { ben } from "./test-env.ts";
 
@@ -21,7 +21,7 @@ const log: Log = { debug() {}, info() {}, warn() {}, error: (text, fields) => co
 
 export async function startSignedInDemo(): Promise<SignedInDemo> {
   const directory = mkdtempSync(join(tmpdir(), "countersign-signed-in-"));
-  const addresses = await freeAddresses({ botPort: 0, idpPort: 0 });
+  const addresses = { botPort: await freePort(), idpPort: await freePort() };
   const file = join(directory, "countersign.yaml");
   writeFileSync(file, mergeConfig(directory, addresses, null).text, { mode: 0o600 });
   await signInAll(readConfig(file).dataDirectory, addresses, log);

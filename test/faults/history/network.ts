@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TestContext } from "node:test";
 import type { Bot } from "../../../src/app/bot.ts";
+import { freePort } from "../../cluster/ports.ts";
 import { type FaultProxy, startFaultProxy } from "../../support/fault-proxy.ts";
 import { identitySecrets, startTestEnv, type TestEnv } from "../../support/test-env.ts";
 import type { OpenedBackend } from "./backends.ts";
@@ -20,14 +21,13 @@ export interface Network {
 const portOf = (url: string): number => Number(new URL(url).port);
 
 export async function startNetwork(t: TestContext, record: OpenedBackend): Promise<Network> {
-  // Where sockets go must be known before Slack is there: it is started behind a port that is found first.
-  const found = await startFaultProxy({ port: 1 });
-  await found.stop();
+  // Where sockets go must be known before Slack is there.
+  const socketPort = await freePort();
   const testEnv = await startTestEnv(t, {
     databaseUrl: record.databaseUrl,
-    slack: { socketBase: `ws://127.0.0.1:${found.port}` },
+    slack: { socketBase: `ws://127.0.0.1:${socketPort}` },
   });
-  const socket = await startFaultProxy({ port: portOf(testEnv.slack.url), listenOn: found.port });
+  const socket = await startFaultProxy({ port: portOf(testEnv.slack.url), listenOn: socketPort });
   const webApi = await startFaultProxy({ port: portOf(testEnv.slack.url) });
   const kubernetes = await startFaultProxy({ port: portOf(testEnv.cluster.url) });
   const lines = { kubernetes, "web api": webApi, socket };
