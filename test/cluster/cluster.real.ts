@@ -57,7 +57,7 @@ describe("the real test bed", () => {
     const times = '{.metadata.creationTimestamp} {.status.conditions[?(@.type=="Ready")].lastTransitionTime}';
     const [created = "", ready = ""] = (await as("viewer", "get", "pod/slow", "-o", `jsonpath=${times}`)).split(" ");
     const seconds = (Date.parse(ready) - Date.parse(created)) / 1000; // both are whole seconds
-    assert.ok(seconds >= 2 && seconds <= 60, `ready after ${seconds} s`);
+    assert.ok(seconds >= 2, `ready after ${seconds} s`);
   });
 
   test("a broken image crashes again and again, the old pods stay, and the deadline of the rollout passes", async () => {

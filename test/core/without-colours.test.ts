@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { withoutColours } from "../../src/core/text/without-colours.ts";
+import { threadCpuMs } from "../support/cpu-time.ts";
 
 const texts: readonly (readonly [given: string, shown: string])[] = [
   ["\u001b[31mred\u001b[0m", "red"],
@@ -14,8 +15,6 @@ for (const [given, shown] of texts)
   test(`${JSON.stringify(given)} is ${JSON.stringify(shown)}`, () => assert.equal(withoutColours(given), shown));
 
 test("titles without an end take no longer than other text", () => {
-  const began = performance.now();
-  withoutColours("\u001b]".repeat(60_000));
-  withoutColours("\u001b\u001b]]".repeat(60_000));
-  assert.ok(performance.now() - began < 1_000);
+  const texts = ["\u001b]", "\u001b\u001b]]"].map((part) => part.repeat(60_000));
+  assert.ok(threadCpuMs(() => texts.map((text) => withoutColours(text))) < 1_000);
 });

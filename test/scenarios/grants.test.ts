@@ -21,6 +21,7 @@ import {
   startGrantsEnv,
   waitForDirectMessage,
 } from "../support/grants.ts";
+import { heldClock } from "../support/held-clock.ts";
 import {
   advanceTime,
   errorsOf,
@@ -219,10 +220,12 @@ test("Guarantee (access): Access that expired while the bot was down is revoked 
   await testEnv.stopBot();
   assert.equal(await devMay(here), true);
   clock.jump(3 * hour);
-  const startedAt = Date.now();
-  await testEnv.startBot({ clock, clusterNamesOf });
-  await isGone(here, id);
-  assert.ok(Date.now() - startedAt < 5_000);
+  // No timer of the bot fires, so the start itself revokes it. The fault programme reports the seconds (F8).
+  const held = heldClock(clock);
+  await held.holdDuring(async () => {
+    await testEnv.startBot({ clock: held, clusterNamesOf });
+    await isGone(here, id);
+  });
   assert.equal(await devMay(here), false);
   await waitForDirectMessage(here, dev, /has ended: it expired/);
   noErrors(here);

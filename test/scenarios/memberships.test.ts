@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Config } from "../../src/core/config/config.ts";
+import type { Clock } from "../../src/core/ports/clock.ts";
 import type { RoleConfig } from "../../src/core/records/access.ts";
 import {
   approve,
@@ -14,6 +15,7 @@ import {
   waitForCardText,
 } from "../support/chat.ts";
 import { FakeAccessTarget } from "../support/fake-access-target.ts";
+import { heldClock } from "../support/held-clock.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import {
   advanceTime,
@@ -48,7 +50,7 @@ interface Here {
   readonly testEnv: TestEnv;
   readonly clock: JumpClock;
   readonly github: FakeAccessTarget;
-  readonly start: () => Promise<void>;
+  readonly start: (clock?: Clock) => Promise<void>;
 }
 
 async function arrive(t: TestContext): Promise<Here> {
@@ -57,7 +59,7 @@ async function arrive(t: TestContext): Promise<Here> {
   const github = new FakeAccessTarget();
   const accessTargets = { get: (name: string) => (name === "github" ? github : null) };
   const over = (config: Config): Config => ({ ...config, access: { ...config.access, roles: [reviewers] } });
-  const start = async () => void (await testEnv.startBot({ clock, accessTargets, over }));
+  const start = async (its: Clock = clock) => void (await testEnv.startBot({ clock: its, accessTargets, over }));
   await start();
   return { testEnv, clock, github, start };
 }
@@ -158,16 +160,17 @@ test("revoked is said after the reading back; a membership by another way too is
   );
 });
 
-test("a membership that ended while the bot was down ends within five seconds of its start", async (t) => {
+test("a membership that ended while the bot was down ends at its start, without waiting for a timer", async (t) => {
   const here = await arrive(t);
   const card = await asked(here, `grant <@${dev}> reviewers for 1h because of a release`);
   await waitForCardText(here.testEnv, card, /is done and verified/);
   await here.testEnv.stopBot();
   here.clock.jump(3 * hour);
-  await here.start();
-  const startedAt = Date.now();
-  await here.testEnv.slack.waitUntil(() => (isIn(here) ? undefined : true), "out again", 60_000);
-  assert.ok(Date.now() - startedAt < 5_000);
+  const held = heldClock(here.clock);
+  await held.holdDuring(async () => {
+    await here.start(held);
+    await here.testEnv.slack.waitUntil(() => (isIn(here) ? undefined : true), "out again", 60_000);
+  });
 });
 
 test("a freeze that comes while the system is looked at stops the call to it", async (t) => {

@@ -8,6 +8,7 @@ import { processFamilies } from "../../src/app/metrics/registry.ts";
 import { expressionErrors, onDashboard, parseExposedMetrics, rules } from "../deploy/monitoring.ts";
 import { messageText } from "../support/chat.ts";
 import { breakStore, fixStore } from "../support/failing-store.ts";
+import { heldClock } from "../support/held-clock.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { longPause } from "../support/pause.ts";
 import { ask, idOf, until, withFastTime } from "../support/scenario-steps.ts";
@@ -125,7 +126,8 @@ test("it is ready once it serves; a cluster that is away makes it unready, is sa
 test("status says at once that it is old when the cluster stops answering", async (t) => {
   const testEnv = await startTestEnv(t);
   const { slack } = testEnv;
-  await testEnv.startBot();
+  const clock = heldClock(new JumpClock());
+  await testEnv.startBot({ clock });
   const status = async (): Promise<string> => {
     const before = slack.ephemerals(ana).length;
     await slack.as(ana).command("#payments", "/ops", "status");
@@ -138,9 +140,7 @@ test("status says at once that it is old when the cluster stops answering", asyn
   }
   assert.doesNotMatch(fresh, /unreachable/);
   await testEnv.cluster.stop();
-  const stopped = Date.now();
-  assert.match(await status(), /Not up to date: production\n[\s\S]*Out of date:/);
-  assert.ok(Date.now() - stopped < 5_000);
+  assert.match(await clock.holdDuring(status), /Not up to date: production\n[\s\S]*Out of date:/);
 });
 
 test("a store that takes nothing is told past the outbox, once, and its end once", async (t) => {

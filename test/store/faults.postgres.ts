@@ -216,7 +216,6 @@ test("a network that swallows everything fails what waits within the deadline, s
   const { proxy, store } = await throughProxy(t);
   await append(store, { n: 0 });
   proxy.hang(true);
-  const began = performance.now();
   let turns = 0;
   const ticking = setInterval(() => {
     turns += 1;
@@ -227,7 +226,8 @@ test("a network that swallows everything fails what waits within the deadline, s
     if (settled.status === "rejected") assert.ok(settled.reason instanceof StoreUnavailable, String(settled.reason));
   }
   clearInterval(ticking);
-  assert.ok(performance.now() - began < 8_000);
+  // The deadlines are timers of this process too, so a busy machine makes the turns fewer, never more.
+  assert.ok(turns < 8_000 / 5, `the deadlines took ${turns} turns`);
   assert.ok(turns > 10, `the main loop went on: ${turns} turns`);
   proxy.hang(false);
   for (;;) {

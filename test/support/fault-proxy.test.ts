@@ -7,6 +7,7 @@ import { buffer } from "node:stream/consumers";
 import { type TestContext, test } from "node:test";
 import { fileURLToPath } from "node:url";
 import { type FaultProxy, startFaultProxy } from "./fault-proxy.ts";
+import { eventually } from "./hand-clock.ts";
 
 /** A server that sends back what it gets and ends when the other end has ended. */
 async function echoBehind(t: TestContext): Promise<{ readonly proxy: FaultProxy; readonly got: () => string }> {
@@ -54,17 +55,23 @@ test("a clean line passes everything both ways, and its end", async (t) => {
   assert.equal((await back).equals(big), true);
 });
 
-test("delay: the bytes come later and in order, one way only", async (t) => {
+test("delay: the other way is not delayed", async (t) => {
+  const { proxy, got } = await echoBehind(t);
+  const socket = await connected(t, proxy);
+  proxy.set("down", { kind: "delay", ms: 3_600_000 });
+  socket.write("one");
+  await eventually(() => got() === "one");
+});
+
+test("delay: the bytes come later and in order", async (t) => {
   const { proxy, got } = await echoBehind(t);
   const socket = await connected(t, proxy);
   proxy.set("down", { kind: "delay", ms: 150 });
   const began = performance.now();
   socket.write("one");
   while (got() !== "one") await new Promise(setImmediate);
-  const upMs = performance.now() - began;
   assert.equal(await next(socket), "one");
   assert.ok(performance.now() - began >= 149);
-  assert.ok(upMs < performance.now() - began);
   socket.write("two");
   while (got() !== "onetwo") await new Promise(setImmediate);
   proxy.heal();

@@ -61,7 +61,8 @@ async function signedIn(t: TestContext) {
 }
 
 async function until(isSo: () => boolean): Promise<void> {
-  for (const giveUpAt = Date.now() + 20_000; !isSo(); await pause()) assert.ok(Date.now() < giveUpAt, String(isSo));
+  for (const giveUpAt = Date.now() + 20_000; !isSo(); await pause())
+    if (Date.now() > giveUpAt) assert.fail(String(isSo));
 }
 
 test("Guarantee (sign-in): A renewal replaces the groups, but neither the time nor the strength of the sign-in", async (t) => {

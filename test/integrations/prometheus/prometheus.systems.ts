@@ -90,7 +90,7 @@ test("Debian's Prometheus answers the named queries, and tells its targets and r
       const found = await ask(name, workload);
       if (!isRefusal(found) && found.length > 0)
         return found.map(([labels, value]) => [labels, Math.round(value * 100) / 100] as const);
-      assert.ok(Date.now() < until, isRefusal(found) ? found.message : `${name} has no value`);
+      if (Date.now() > until) assert.fail(isRefusal(found) ? found.message : `${name} has no value`);
     }
   };
   assert.deepEqual(await rounded("errors", "checkout"), [[{}, 0.25]]);

@@ -37,7 +37,7 @@ test("a shared Prometheus and a shared Alertmanager", async (t) => {
   const query = (text: string) => fetch(`${prometheus}/api/v1/query?${new URLSearchParams({ query: text })}`);
   const until = Date.now() + withinMs;
   while (!(await (await query("rate(http_requests_total[5m] offset 2s)")).text()).includes("staging")) {
-    assert.ok(Date.now() < until, "Prometheus has no samples");
+    if (Date.now() > until) assert.fail("Prometheus has no samples");
     await longPause();
   }
 

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { findCredentials } from "../../../src/integrations/secretlint/find.ts";
+import { processCpuMs } from "../../support/cpu-time.ts";
 
 // Put together here so that no scanner takes this file for a leak.
 const github = `ghp_${"wWPw5k4aXcaT4fNP0UcnZwJUVFk6LO0pINUx"}`;
@@ -40,11 +41,10 @@ describe("credentials outside Secrets", () => {
     assert.deepEqual(await findCredentials(text), []);
   });
 
-  test("hostile lines of a megabyte are searched in less than a second each", async () => {
+  test("hostile lines of a megabyte are searched in less than a second of CPU time each", async () => {
     for (const part of ["a", "://a:", "eyJ", "-----BEGIN ", '"', "a.", "authorization: ", " ", "_"]) {
-      const began = performance.now();
-      await findCredentials(part.repeat(1_000_000 / part.length));
-      assert.ok(performance.now() - began < 1_000, part);
+      const text = part.repeat(1_000_000 / part.length);
+      assert.ok((await processCpuMs(() => findCredentials(text))) < 1_000, part);
     }
   });
 });

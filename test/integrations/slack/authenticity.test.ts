@@ -5,7 +5,8 @@ import { describe, it } from "node:test";
 import { freshUntil, isFresh } from "../../../src/integrations/slack/http-receiver.ts";
 import { makeSeen } from "../../../src/integrations/slack/seen.ts";
 import { forgeries, type RawRequest } from "../../support/forgeries.ts";
-import { ANA, fakeSurface, signedHeaders, startSlackHarness } from "../../support/slack-harness.ts";
+import { heldClock } from "../../support/held-clock.ts";
+import { ANA, fakeSurface, realClock, signedHeaders, startSlackHarness } from "../../support/slack-harness.ts";
 
 async function onHttp(
   test: (bench: {
@@ -14,6 +15,7 @@ async function onHttp(
     readonly effects: () => number;
     readonly settle: () => Promise<void>;
   }) => Promise<void>,
+  clock = realClock,
 ): Promise<void> {
   let effects = 0;
   const nothing = { kind: "nothing" } as const;
@@ -28,7 +30,7 @@ async function onHttp(
       return nothing;
     },
   });
-  const bench = await startSlackHarness("http", surface);
+  const bench = await startSlackHarness("http", surface, {}, clock);
   const url = `http://127.0.0.1:${bench.connection.port}/slack/events`;
   try {
     await test({
@@ -176,8 +178,9 @@ describe("repeated deliveries", () => {
       assert.equal(effects(), 1);
     }));
 
-  it("what nobody knows is acknowledged at once", () =>
-    onHttp(async ({ send, secret }) => {
+  it("what nobody knows is acknowledged without waiting for a timer", () => {
+    const clock = heldClock(realClock);
+    return onHttp(async ({ send, secret }) => {
       const user = { id: ANA, team_id: "T0LOCAL01" };
       const payloads = [
         { type: "block_actions", user, actions: [{ type: "button", action_id: "unknown", block_id: "b" }] },
@@ -188,11 +191,11 @@ describe("repeated deliveries", () => {
       ];
       for (const payload of payloads) {
         const body = new URLSearchParams({ payload: JSON.stringify(payload) }).toString();
-        const began = Date.now();
-        assert.equal(await send({ headers: signedHeaders(secret, body, Date.now()), body }), 200, payload.type);
-        assert.ok(Date.now() - began < 1_000);
+        const request = { headers: signedHeaders(secret, body, Date.now()), body };
+        assert.equal(await clock.holdDuring(() => send(request)), 200, payload.type);
       }
-    }));
+    }, clock);
+  });
 });
 
 // The signature that the tests make is the one that Slack documents.

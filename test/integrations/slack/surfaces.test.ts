@@ -4,6 +4,9 @@ import { describe, it } from "node:test";
 import { message } from "../../../src/core/messages/message.ts";
 import type { Form, Reply, Surface } from "../../../src/core/ports/surface.ts";
 import { refuse } from "../../../src/core/refusal.ts";
+import { eventually } from "../../support/hand-clock.ts";
+import { heldClock } from "../../support/held-clock.ts";
+import { longPause } from "../../support/pause.ts";
 import {
   ANA,
   BEN,
@@ -312,8 +315,7 @@ describe("clicks, home, changed posts", () => {
         );
         await thief("chat.update", { ts, text: "post", blocks: [{ type: "divider" }] });
         await thief("chat.delete", { ts });
-        const end = Date.now() + 3_000;
-        while (surface.asked.altered.length < 2 && Date.now() < end) await realClock.wait(5);
+        await eventually(() => surface.asked.altered.length >= 2);
         assert.deepEqual(
           surface.asked.altered.map(({ how, ts: at }) => [how, at]),
           [
@@ -358,29 +360,21 @@ describe("Socket Mode under faults", () => {
     ["Slack says goodbye", (bench: SlackHarness) => bench.slack.sendDisconnect("refresh_requested")],
     ["the connection is cut", (bench: SlackHarness) => bench.slack.closeSockets()],
   ] as const) {
-    it(`a command right after is answered when ${name}`, () =>
-      on(
-        {},
-        async (bench) => {
-          const began = Date.now();
-          hurt(bench);
-          await bench.slack.waitUntil(
-            () =>
-              bench.slack.calls().filter(({ method }) => method === "apps.connections.open").length >= 2
-                ? true
-                : undefined,
-            "a new socket",
-          );
-          await bench.slack.waitForConnections(1);
-          const ana = bench.slack.as(ANA);
-          while (!(await ana.command("#payments", "/ops", "status")).ok && Date.now() - began < 4_000) {
-            await realClock.wait(20);
-          }
-          await bench.slack.waitForMessage(({ text }) => text === "did status");
-          assert.ok(Date.now() - began < 2_000);
-        },
-        "socket",
-      ));
+    it(`a command right after is answered, without waiting for a timer, when ${name}`, async (t) => {
+      const clock = heldClock(realClock);
+      const bench = await startSlackHarness("socket", fakeSurface(), {}, clock);
+      t.after(bench.stop);
+      const { slack } = bench;
+      const opened = () => slack.calls().filter(({ method }) => method === "apps.connections.open").length;
+      await clock.holdDuring(async () => {
+        hurt(bench);
+        await slack.waitUntil(() => opened() >= 2 || undefined, "a new socket");
+        await slack.waitForConnections(1);
+        while (!(await slack.as(ANA).command("#payments", "/ops", "status")).ok) await longPause();
+        await slack.waitForMessage(({ text }) => text === "did status");
+      });
+      assert.deepEqual(slack.violations(), []);
+    });
   }
 
   it("a refused app token on reconnecting ends the connection with its reason, and the process stays", () =>
