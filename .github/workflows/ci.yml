@@ -1,0 +1,54 @@
+# The short run of .ci/run, one job for each tier. Branch protection needs to require only "CI passed".
+name: CI
+
+on:
+  pull_request:
+  push:
+    branches: [main]
+
+permissions: {}
+
+# A new push cancels the run of its pull request. A run on main goes on, since it saves the cache.
+concurrency:
+  group: ci-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+jobs:
+  tier:
+    name: ${{ matrix.tier }}
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: [default, real, postgres, browser, faults]
+    runs-on: ubuntu-24.04
+    # Debian 12 with Go and Git. The tests know Debian's packages: Ubuntu has other versions, and Chromium only as a snap.
+    container:
+      image: docker.io/library/golang:1.26-bookworm
+      # Tests kill servers, whose children --init reaps. They keep files and scripts in /dev/shm, by default 64 MB and noexec.
+      options: --init --tmpfs /dev/shm:rw,exec,size=4g
+    # Without the cache, building the Go programs takes about 25 minutes more.
+    timeout-minutes: 60
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+        with:
+          tier: ${{ matrix.tier }}
+      - run: bash .ci/run "$TIER"
+        env:
+          TIER: ${{ matrix.tier }}
+
+  passed:
+    name: CI passed
+    needs: tier
+    # A skipped job counts as passed, so this one runs after a failure too.
+    if: always()
+    runs-on: ubuntu-24.04
+    timeout-minutes: 5
+    steps:
+      - run: test "$RESULT" = success
+        env:
+          RESULT: ${{ needs.tier.result }}
