@@ -21,10 +21,11 @@ const relayEnv = { COUNTERSIGN_URL: testEnv.baseUrl, COUNTERSIGN_TOKEN: token };
 /** With a home of its own, so that it reads and writes nobody's settings. */
 function run(script: string, words: readonly string[]): Promise<{ failed: boolean; stdout: string; stderr: string }> {
   const options = { env: { HOME: testEnv.directory }, cwd: testEnv.directory, maxBuffer: 50_000_000, timeout: 90_000 };
-  return new Promise((resolve) => {
-    execFile(process.execPath, [script, ...words], options, (error, stdout, stderr) =>
-      resolve({ failed: error !== null, stdout, stderr }),
-    );
+  return new Promise((resolve, reject) => {
+    execFile(process.execPath, [script, ...words], options, (error, stdout, stderr) => {
+      if (error?.killed) reject(new Error(`${script} did not end within ${options.timeout} ms`, { cause: error }));
+      else resolve({ failed: error !== null, stdout, stderr });
+    });
   });
 }
 
@@ -96,8 +97,8 @@ const calling = (tool: string, args: JsonObject) => [
   JSON.stringify(args),
 ];
 
-describe("MCP's own programs", { concurrency: 4 }, () => {
-  // A real wait, beside the others: the listener's timeouts of 5 and 10 seconds must not end it.
+describe("what mostly waits", { concurrency: 2 }, () => {
+  // A real wait: the listener's timeouts of 5 and 10 seconds must not end it.
   test("get_plan waits for its whole 30 seconds, in both eras", async () => {
     const own = { url: testEnv.mcpUrl, token };
     const proposed = await callTool(own, "propose_change", { command: "restart shop/search", reason: "it is slow" });
@@ -124,27 +125,28 @@ describe("MCP's own programs", { concurrency: 4 }, () => {
     );
     assert.equal(writesOf(testEnv.cluster).length, 1);
   });
-
-  for (const one of expected) {
-    const [transport, revision] = one;
-    test(`the conformance suite of ${revision} over ${transport}`, async (t) =>
-      conforms(await (transport === "HTTP" ? tokenBridge(t, testEnv.mcpUrl, token) : stdioBridge(t, relayEnv)), one));
-  }
-
-  for (const server of transports)
-    for (const era of ["modern", "legacy"])
-      test(`the inspector lists and reads over ${server}, as a ${era} client`, async () => {
-        const listed = await inspect(server, era, ["--method", "tools/list", "--strict"]);
-        assert.equal(listAt(listed, "tools").length, 14);
-        const read = await inspect(server, era, calling("history", { target: "checkout" }));
-        assert.match(textOf(read), /^\| 41\t.*checkout:v2\.41\.3/m);
-      });
-
-  for (const server of transports)
-    test(`the inspector proposes over ${server} as a legacy client, and gets the plan at once`, async () => {
-      const proposal = { command: "rollback checkout", reason: "it crashes" };
-      const proposed = await inspect(server, "legacy", calling("propose_change", proposal));
-      assert.match(textAt(proposed, "structuredContent", "untrusted", "needs"), /^2 approvals/);
-      assert.deepEqual(testEnv.faults, []);
-    });
 });
+
+// One at a time, and in no suite: each program takes a whole core and has a timeout, and a suite's timeout is for all its tests.
+for (const one of expected) {
+  const [transport, revision] = one;
+  test(`the conformance suite of ${revision} over ${transport}`, async (t) =>
+    conforms(await (transport === "HTTP" ? tokenBridge(t, testEnv.mcpUrl, token) : stdioBridge(t, relayEnv)), one));
+}
+
+for (const server of transports)
+  for (const era of ["modern", "legacy"])
+    test(`the inspector lists and reads over ${server}, as a ${era} client`, async () => {
+      const listed = await inspect(server, era, ["--method", "tools/list", "--strict"]);
+      assert.equal(listAt(listed, "tools").length, 14);
+      const read = await inspect(server, era, calling("history", { target: "checkout" }));
+      assert.match(textOf(read), /^\| 41\t.*checkout:v2\.41\.3/m);
+    });
+
+for (const server of transports)
+  test(`the inspector proposes over ${server} as a legacy client, and gets the plan at once`, async () => {
+    const proposal = { command: "rollback checkout", reason: "it crashes" };
+    const proposed = await inspect(server, "legacy", calling("propose_change", proposal));
+    assert.match(textAt(proposed, "structuredContent", "untrusted", "needs"), /^2 approvals/);
+    assert.deepEqual(testEnv.faults, []);
+  });
