@@ -71,10 +71,8 @@ async function offlineSessions(name: string): Promise<number> {
 
 test("a sign-in brings the groups, a renewal finds that one was removed, and logout ends the session at Keycloak", async () => {
   await logIn(ana, "Ana Ortiz", "ana");
-  assert.match(
-    await whoami(ana, (said) => said.includes("groups renewed")),
-    /dba: by “dba” of Keycloak\n.*oncall: by/s,
-  );
+  // Groups last three seconds here, so on a busy machine an answer may show them as expired between two renewals.
+  await whoami(ana, (said) => said.includes("groups renewed") && /dba: by “dba” of Keycloak\n.*oncall: by/s.test(said));
   await keycloak.removeFromGroup("ana", "dba");
   await whoami(ana, (said) => !said.includes("dba") && said.includes("oncall: by") && !said.includes("expired"));
   assert.equal(await offlineSessions("ana"), 1);
