@@ -1,12 +1,15 @@
 // Tests rolling restarts and kills of replicas behind a load balancer while people keep typing and voting.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { until } from "../cluster/until.ts";
 import { freshDatabase, sql } from "../postgres/fresh.ts";
 import { type BotProcess, startProcess } from "../postgres/processes.ts";
 import { programOf } from "../released/program.ts";
 import { releases } from "../released/releases.ts";
 import { type Balancer, startBalancer } from "../support/balancer.ts";
 import { approve, messageText, oneApproval, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
+import { eventually } from "../support/hand-clock.ts";
+import { longPause } from "../support/pause.ts";
 import { ana, ben, chloe, dev, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
 
 const workloads = ["cart", "search", "recommendations"] as const;
@@ -78,6 +81,7 @@ function typing(t: TestContext, testEnv: TestEnv, people: readonly string[]) {
   const running = Promise.all(people.map(run));
   return {
     troubles,
+    count: () => typed.length + troubles.length,
     async stop() {
       isOver = true;
       await running;
@@ -147,10 +151,10 @@ test("replicas are rolled one after the other under load: every command has its 
     assert.deepEqual(old.faults, []);
     await scene.start(`new${index}`);
   }
+  await eventually(() => commands.count() > 50);
   const done = await changes.stop();
   const typed = await commands.stop();
   assert.deepEqual(commands.troubles, []);
-  assert.ok(typed.length > 50, `${typed.length} commands`);
   await answeredOnce(testEnv, typed);
   await wholeAndOnce(scene, done);
   await intendedOnce(scene, done);
@@ -171,7 +175,7 @@ for (const release of releases)
     const changes = changing(testEnv);
     const commands = typing(t, testEnv, [chloe, dev]);
     const ended = () => sql(scene.url, "SELECT 1 FROM requests WHERE state = 'done'");
-    while ((await ended()).length < 8);
+    while ((await ended()).length < 8) await longPause();
     const done = await changes.stop();
     await answeredOnce(testEnv, await commands.stop());
     assert.deepEqual([...old.faults, ...again.faults], []);
@@ -191,8 +195,9 @@ test("what a killed replica had in hand is another's when its lease is over, and
   await approve(testEnv, ben, card);
   const held =
     "SELECT body::json->'execution'->>'runner' AS runner FROM requests WHERE state IN ('executing', 'verifying')";
-  let runner = "";
-  while (runner === "") runner = String((await sql(url, held))[0]?.runner ?? "");
+  const runner = await until({ what: "a replica runs it", withinMs: 60_000, everyMs: 40 }, async () =>
+    (await sql(url, held)).map((row) => String(row.runner ?? "")).find((one) => one !== ""),
+  );
   const dead = replicas.find(({ pid }) => runner.startsWith(`${pid}-`));
   assert.ok(dead !== undefined, runner);
   assert.equal(await scene.end(dead, "SIGKILL"), "SIGKILL");

@@ -1,6 +1,7 @@
 // A minimal load balancer that sends each request to the next ready backend.
 import { request as ask, createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { setTimeout } from "node:timers/promises";
 
 export interface Backend {
   readonly port: number;
@@ -31,29 +32,39 @@ export async function startBalancer(): Promise<Balancer> {
   };
   const server = createServer((request, response) => pass(next(), request, response));
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const looking = setInterval(() => {
-    for (const backend of backends.keys())
-      fetch(`http://127.0.0.1:${backend.operationsPort}${ready}`)
-        .then(
-          ({ status }) => status === 200,
-          () => false,
-        )
-        .then((isReady) => backends.has(backend) && backends.set(backend, isReady));
-  }, lookMs);
+  // One probe at a time for each backend. A late "ready" must not overrule a newer "not ready".
+  const probe = async (backend: Backend): Promise<void> => {
+    for (; backends.has(backend); await setTimeout(lookMs)) {
+      const isReady = await answersOk(`http://127.0.0.1:${backend.operationsPort}${ready}`);
+      if (backends.has(backend)) backends.set(backend, isReady);
+    }
+  };
   return {
     port: (server.address() as AddressInfo).port,
-    add: (backend) => void backends.set(backend, false),
+    add(backend) {
+      backends.set(backend, false);
+      void probe(backend);
+    },
     remove: (backend) => void backends.delete(backend),
     async ready(count) {
-      while ([...backends.values()].filter((isReady) => isReady).length < count)
-        await new Promise((resolve) => setTimeout(resolve, lookMs));
+      while ([...backends.values()].filter((isReady) => isReady).length < count) await setTimeout(lookMs);
     },
     async close() {
-      clearInterval(looking);
+      backends.clear();
       server.closeAllConnections();
       await new Promise((resolve) => server.close(resolve));
     },
   };
+}
+
+async function answersOk(url: string): Promise<boolean> {
+  try {
+    const answer = await fetch(url);
+    await answer.arrayBuffer();
+    return answer.status === 200;
+  } catch {
+    return false;
+  }
 }
 
 function pass(backend: Backend | undefined, request: IncomingMessage, response: ServerResponse): void {
@@ -66,7 +77,8 @@ function pass(backend: Backend | undefined, request: IncomingMessage, response: 
     return;
   }
   const { method, headers, url: path } = request;
-  const passed = ask({ host: "127.0.0.1", port: backend.port, method, headers, path }, (answer) => {
+  // A new connection each time: the backend may be closing one that was kept.
+  const passed = ask({ host: "127.0.0.1", port: backend.port, method, headers, path, agent: false }, (answer) => {
     response.writeHead(answer.statusCode ?? 502, answer.headers);
     answer.pipe(response);
   });
