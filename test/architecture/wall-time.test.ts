@@ -11,7 +11,9 @@ const namesIn = (text: string, value: string): readonly string[] =>
 function wallTimeLimits(text: string): readonly string[] {
   const elapsed = `${now} - (?:${namesIn(text, `${now};`).join("|") || "$^"})\\b`;
   const measured = namesIn(text, `.*${elapsed}`).map((name) => String.raw`\b${name}\)* [<>]|[^=][<>]=? ${name}\b`);
-  const limit = new RegExp([String.raw`${now}(?: - [\w.]+)?\)* <`, `[^=]>=? ${now} - [a-z]`, ...measured].join("|"));
+  const limit = new RegExp(
+    [String.raw`${now}(?: - [\w.]+)?\)* <=? (?!\w+\.now\(\)\))`, `[^=]>=? ${now} - [a-z]`, ...measured].join("|"),
+  );
   return (text.match(/\bassert(?:\.ok|\.equal)?\([^;]*;/g) ?? []).filter((assertion) => limit.test(assertion));
 }
 
@@ -30,6 +32,7 @@ for (const [code, limits] of [
   ["assert.ok(Date.now() < began + 1_000);", 1],
   ["const took = Date.now() - began;\nassert.ok(took < 50);", 1],
   ["const rate = 320 / (Date.now() - began);\nassert.ok(rate >= 200);", 1],
+  ["assert.ok(Date.now() <= clock.now());", 0],
   ["assert.ok(Date.now() - began > 29_000);", 0],
   ["const took = threadCpuMs(work);\nassert.ok(took < 50);", 0],
 ] as const)
