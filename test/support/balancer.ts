@@ -77,8 +77,7 @@ function pass(backend: Backend | undefined, request: IncomingMessage, response: 
     return;
   }
   const { method, headers, url: path } = request;
-  // A new connection each time: the backend may be closing one that was kept.
-  const passed = ask({ host: "127.0.0.1", port: backend.port, method, headers, path, agent: false }, (answer) => {
+  const passed = ask({ host: "127.0.0.1", port: backend.port, method, headers, path }, (answer) => {
     response.writeHead(answer.statusCode ?? 502, answer.headers);
     answer.pipe(response);
   });
