@@ -31,7 +31,7 @@ test("each reason names a guard that exists, in a sentence", () => {
 
 const project = {
   "docs/develop/design.md": "| `src/vote.ts` | 9 | decides |\n",
-  "tsconfig.json": '{ "compilerOptions": { "strict": true, "noEmit": true, "types": [], "lib": ["es5"] } }',
+  "tsconfig.json": '{ "include": ["src"], "compilerOptions": { "strict": true, "noEmit": true, "lib": ["es5"] } }',
   "src/vote.ts": `export function checkVote(voter: string | null): string | null {
     if (voter === null) return "nobody";
     if (voter.trim() === "ana") return "own";

@@ -13,10 +13,10 @@ export function findNeededByTypes(guards: readonly Guard[], scratch: string): Re
   const candidates = guards.filter(({ id }) => onlyNarrows.test(id));
   if (candidates.length === 0) return new Set();
   const files = [...new Set(candidates.map(({ file }) => file))];
-  for (const path of ["src", "package.json"]) cpSync(path, join(scratch, path), { recursive: true });
+  const { include } = JSON.parse(readFileSync("tsconfig.json", "utf8")) as { readonly include: readonly string[] };
+  for (const path of [...include, "package.json", "tsconfig.json"])
+    cpSync(path, join(scratch, path), { recursive: true });
   symlinkSync(resolve("node_modules"), join(scratch, "node_modules"));
-  const { compilerOptions } = JSON.parse(readFileSync("tsconfig.json", "utf8"));
-  writeFileSync(join(scratch, "tsconfig.json"), JSON.stringify({ compilerOptions, files }));
   const [problem] = compile([], files, scratch);
   if (problem !== undefined) throw new Error(`${problem.file}:${problem.line} does not compile with all its guards.`);
   const byFunction = [...Map.groupBy(candidates, ({ file, within }) => `${file}:${within.first}`).values()];
@@ -47,7 +47,8 @@ function compile(
     ]);
     writeFileSync(join(scratch, file), text);
   }
-  const { stdout, error } = spawnSync(resolve("node_modules/.bin/tsc"), { cwd: scratch, encoding: "utf8" });
+  const flags = ["--incremental", "--tsBuildInfoFile", "types.tsbuildinfo"];
+  const { stdout, error } = spawnSync(resolve("node_modules/.bin/tsc"), flags, { cwd: scratch, encoding: "utf8" });
   if (error !== undefined) throw error;
   return [...stdout.matchAll(/^(\S+)\((\d+),\d+\): error/gm)].map(([, file = "", line]) => ({
     file,
