@@ -94,8 +94,11 @@ function objectsOf(schema: Schema, where: Where): readonly Sample[] {
     }),
   );
   const free = typeof additionalProperties === "object" ? { name: additionalProperties } : {};
+  // A map that needs several entries gets the same value under further names.
+  const further = "name" in free ? Array.from({ length: minProperties }, (_, index) => `name${index}`).slice(1) : [];
+  const entries = (key: string, value: Json) => Object.fromEntries([key, ...further].map((one) => [one, value]));
   const more = Object.entries({ ...properties, ...free }).flatMap(([key, part]) =>
-    samplesOf(part, under(key)).map(({ at, value }) => ({ at, value: { ...min, [key]: value } })),
+    samplesOf(part, under(key)).map(({ at, value }) => ({ at, value: { ...min, ...entries(key, value) } })),
   );
   return minProperties > 0 ? more : [{ at: where.at, value: min }, ...more];
 }

@@ -11,7 +11,7 @@ const here = fileURLToPath(new URL(".", import.meta.url));
 export interface Names {
   readonly verbs: Readonly<Record<string, ReleasedVerb>>;
   readonly configSchema: Schema;
-  /** Usage lines; one that begins with a bracket goes on with the line before. */
+  /** Usage lines; one that begins with a bracket or a flag goes on with the line before. */
   readonly commandLine: readonly string[];
   readonly metrics: Readonly<Record<string, { readonly kind: string; readonly labels: readonly string[] }>>;
   readonly refusalCodes: readonly string[];

@@ -16,6 +16,7 @@ import { noRateLimit } from "../support/runbooks.ts";
 import { scriptedProvider } from "../support/scripted-provider.ts";
 import { identitySecrets, startBotEnv, type Teardown, type TestEnv } from "../support/test-env.ts";
 import type { Release } from "./releases.ts";
+import { type SavedGit, startSavedGit } from "./saved-git.ts";
 
 /** Where the release's demo ran: its paths stand in its configuration, and in what was accepted of it. */
 const stoodIn = "/var/lib/countersign-demo/.countersign";
@@ -27,6 +28,7 @@ const fakeHelm = join(import.meta.dirname, "../support/fake-helm.ts");
 export interface SavedDemo extends TestEnv {
   /** Of the bot, the cluster and Slack alike. */
   readonly clock: JumpClock;
+  readonly git: SavedGit;
   /** What today's program is started with. */
   readonly options: Pick<BotOptions, "clock" | "over" | "openProviders" | "openBroker" | "pace" | "secrets">;
   open(): Promise<void>;
@@ -53,6 +55,7 @@ export async function openSavedDemo(t: Teardown, release: Release, options: Save
     () => scenarioOf(cluster.objects),
     () => clock.now(),
   );
+  const git = await startSavedGit(directory, cluster, () => clock.now());
   const kubeconfig = join(directory, "kubeconfig");
   cluster.kubeconfig(DEMO_BOT, kubeconfig);
   const restorePath = putHelmOnPath(above, options.helm);
@@ -60,6 +63,7 @@ export async function openSavedDemo(t: Teardown, release: Release, options: Save
   t.after(async () => {
     for (const end of ends) await end();
     restorePath();
+    await git.stop();
     await systems.stop();
     await stop();
     rmSync(above, { recursive: true, force: true });
@@ -87,14 +91,15 @@ export async function openSavedDemo(t: Teardown, release: Release, options: Save
   // The Slack app is the one that was made with the release's manifest.
   place.slack.setApp(appOf(release.json("manifest.json")));
   const { botToken, appToken, apiUrl } = place.slack;
-  const { named, openBroker } = systems;
+  const { openBroker } = systems;
+  const named = (variable: string) => git.named(variable) ?? systems.named(variable);
   const secrets = { botToken, appToken, apiUrl, signingSecret: null, identity: identitySecrets, named, databaseUrl };
   const started = { clock, over, openProviders, openBroker, pace: noRateLimit, secrets };
   let bot: Bot | null = null;
   const open = async (): Promise<void> => {
     bot = await place.startBot(started);
   };
-  return { ...place, cluster, clock, options: started, open, port: () => bot?.port ?? null };
+  return { ...place, cluster, clock, git, options: started, open, port: () => bot?.port ?? null };
 }
 
 /** The demo writes its cluster last, and tar keeps that time to the second. */

@@ -52,6 +52,7 @@ type Ids = Readonly<Record<"request" | "grant" | "freeze", string>>;
 const idsIn: Readonly<Record<string, Ids>> = {
   "3b64685": { request: "r-m0avxhs", grant: "r-gvnv4e9", freeze: "fz-7zp0" },
   "886f920": { request: "r-ks071at", grant: "r-ngh6rj9", freeze: "up-d162b1" },
+  a0ea4e8: { request: "r-w1rb01x", grant: "r-gnzkvee", freeze: "fz-rtqz" },
 };
 
 const ofGrants: ReadonlySet<string> = new Set(["extend", "revoke", "done", "shorten", "fetch"]);
@@ -68,13 +69,17 @@ function inDemo(ids: Ids, verb: string, text: string): string {
 /** A change as a dry run, so that each finds the cluster as the one before did. */
 async function answerTo({ slack }: TestEnv, text: string): Promise<ExampleResult["answer"]> {
   const before = slack.ephemerals(ana).length;
+  // That a watch began or ended is told to the channel, in place of an answer.
+  const posts = () => slack.messages("#general").filter((one) => one.text.startsWith("This channel "));
+  const postsBefore = posts().length;
   for (const _ of slack.modalsOf(ana)) await slack.as(ana).closeModal();
   const parsed = parse(text, verbs);
   const isChange = !isRefusal(parsed) && parsed.action.kind === "change" && !parsed.dryRun;
   const outcome = await slack.as(ana).command("#general", "/ops", isChange ? `${text} --dry-run` : text);
   if (!outcome.ok) throw new Error(`${text}: ${outcome.problem}`);
   const said = await slack.waitUntil(
-    () => slack.ephemerals(ana)[before] ?? (slack.modalsOf(ana).length > 0 ? "form" : undefined),
+    () =>
+      slack.ephemerals(ana)[before] ?? posts()[postsBefore] ?? (slack.modalsOf(ana).length > 0 ? "form" : undefined),
     `an answer to ${text}`,
     60_000,
   );

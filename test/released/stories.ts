@@ -4,8 +4,15 @@ import { story3b64685 } from "./story-3b64685.ts";
 import { continues } from "./story-886f920-continues.ts";
 import { shows } from "./story-886f920-shows.ts";
 import { finishes } from "./story-886f920-waiting.ts";
+import { endsOnTime } from "./story-a0ea4e8-ends.ts";
+import { showsRows } from "./story-a0ea4e8-shows.ts";
+import { resumes } from "./story-a0ea4e8-under-way.ts";
+import { finishesRequests } from "./story-a0ea4e8-waiting.ts";
+import { keepsWatching, showsWatches } from "./story-a0ea4e8-watches.ts";
+import { endsWhole } from "./story-steps.ts";
 
 export const stories: Readonly<Record<string, readonly Story[]>> = {
   "3b64685": [story3b64685],
-  "886f920": [shows, finishes, continues],
+  "886f920": [shows, finishes, continues, endsWhole],
+  a0ea4e8: [showsRows, showsWatches, resumes, finishesRequests, keepsWatching, endsOnTime, endsWhole],
 };

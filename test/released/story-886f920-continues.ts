@@ -3,23 +3,12 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { galleryPercent } from "../../demo/cluster/seed/storefront.ts";
 import { type Json, numberAt } from "../../src/core/json/json.ts";
-import { approve, requestChange, sendCommand, sendCommandUntilSettled, waitForCardText } from "../support/chat.ts";
+import { approve, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { until, waitForPost } from "../support/incidents.ts";
-import { errorsOf, withFastTime } from "../support/scenario-steps.ts";
+import { withFastTime } from "../support/scenario-steps.ts";
 import { ana, ben, chloe, eve, finn } from "../support/test-env.ts";
-import type { SavedDemo } from "./saved-demo.ts";
 import type { Story } from "./story.ts";
-
-/** With the bot stopped meanwhile: a call that the clock jumps over would time out. */
-async function jumpTo(demo: SavedDemo, time: string): Promise<void> {
-  await demo.stopBot();
-  demo.clock.jump(Date.parse(time) - demo.clock.now());
-  await demo.open();
-}
-
-async function isGoneFrom(demo: SavedDemo, command: string, id: string): Promise<void> {
-  assert.doesNotMatch(await sendCommandUntilSettled(demo, ana, command, new RegExp(id)), new RegExp(id));
-}
+import { isGoneFrom, jumpTo } from "./story-steps.ts";
 
 export const continues: Story = (opened) => {
   test("the open incident takes a note, its follow-up is done, and it is resolved", async () => {
@@ -93,12 +82,5 @@ export const continues: Story = (opened) => {
     await jumpTo(demo, "2027-01-02T03:05:00Z");
     await isGoneFrom(demo, "temp", "d-9bpper9|up-d162b1");
     await waitForPost(demo, "#platform-approvals", /^Access review ar-4bff6e (?!.* is open).*2 kept/);
-  });
-
-  test("the audit log is whole after all of it, and nothing was logged as an error", async () => {
-    assert.match(await sendCommand(opened(), ana, "audit verify"), /entries are intact/);
-    // By a hurried clock, PostgreSQL's queue may answer late. Jobs are then read from the table.
-    const errors = errorsOf(opened()).filter((line) => !/job queue is down.*no answer within/.test(line));
-    assert.deepEqual(errors, []);
   });
 };

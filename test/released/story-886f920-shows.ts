@@ -1,13 +1,7 @@
 // Tests that the data of 886f920 displays as it did in that release. Times are on 2026-12-26 unless stated.
-import assert from "node:assert/strict";
-import { test } from "node:test";
-import { sendCommand } from "../support/chat.ts";
 import { ana, ben, dev, eve, finn } from "../support/test-env.ts";
-import type { Story } from "./story.ts";
+import { type Answer, done, showing } from "./story-steps.ts";
 
-type Answer = readonly [user: string, command: string, ...says: RegExp[]];
-
-const done = (id: string, title: RegExp): Answer => [ana, `request ${id}`, title, new RegExp(`^${id}: .* \\(done\\)`)];
 const waits = (id: string, title: RegExp): Answer => [
   ana,
   `request ${id}`,
@@ -96,12 +90,4 @@ const answers: Readonly<Record<string, readonly Answer[]>> = {
   ],
 };
 
-export const shows: Story = (opened) => {
-  for (const [what, all] of Object.entries(answers))
-    test(`it shows ${what}`, async () => {
-      for (const [user, command, ...says] of all) {
-        const answer = (await sendCommand(opened(), user, command)).replaceAll(/\s+/g, " ");
-        for (const one of says) assert.match(answer, one);
-      }
-    });
-};
+export const shows = showing(answers);

@@ -3,33 +3,14 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { createLocalJWKSet, type JSONWebKeySet, jwtVerify } from "jose";
 import { demoCaller } from "../../demo/caller.ts";
-import { type Json, numberAt, textAt } from "../../src/core/json/json.ts";
 import type { Answer } from "../support/caller.ts";
-import { approve, sendCommand, waitForCardText } from "../support/chat.ts";
+import { sendCommand } from "../support/chat.ts";
 import { waitForPost } from "../support/incidents.ts";
 import { withFastTime, writesFor } from "../support/scenario-steps.ts";
-import { ana, chloe, dev, finn } from "../support/test-env.ts";
+import { ana, dev, finn } from "../support/test-env.ts";
 import type { SavedDemo } from "./saved-demo.ts";
 import type { Story } from "./story.ts";
-
-const deployment = ({ cluster }: SavedDemo, namespace: string, name: string): Json =>
-  cluster.objects.get({ kind: "Deployment", namespace, name }) as Json;
-const replicas = (demo: SavedDemo, namespace: string, name: string): number =>
-  numberAt(deployment(demo, namespace, name), -1, "spec", "replicas");
-const imageOf = (object: Json): string => textAt(object, "spec", "template", "spec", "containers", 0, "image");
-
-/** Votes on the card that the release posted, and fails if the request then gets another. */
-async function finish(demo: SavedDemo, id: string, { voter = chloe, end = /is done and verified/ } = {}) {
-  const cards = () =>
-    demo.slack.messages("#platform-approvals").filter((one) => !one.threadTs && one.text.endsWith(`(${id})`));
-  const [card = assert.fail(`${id} has no card`)] = cards();
-  await approve(demo, voter, card);
-  const hasEnded = new RegExp(`${end.source}|replaced|fail|not |cancel|denied|expired|already`);
-  const says = await waitForCardText(demo, card, hasEnded);
-  assert.match(says, end);
-  assert.match(says, new RegExp(`U0BEN0001.*${voter}`, "s"));
-  assert.equal(cards().length, 1, `${id} was asked anew`);
-}
+import { finish, imageOf, replicas } from "./story-steps.ts";
 
 async function callService<T = Answer>(demo: SavedDemo, path: string, more: RequestInit = {}): Promise<T> {
   const headers = { authorization: `Bearer ${demoCaller.token}`, connection: "close", ...more.headers };
@@ -48,7 +29,7 @@ async function statementOf(demo: SavedDemo, id: string): Promise<string> {
 
 export async function finishHelmRollback(demo: SavedDemo): Promise<void> {
   await finish(demo, "r-nsvfmj6");
-  assert.equal(imageOf(deployment(demo, "web", "blog")), "registry.example/blog:v1");
+  assert.equal(imageOf(demo, "web", "blog"), "registry.example/blog:v1");
   assert.match(await sendCommand(demo, ana, "helm history blog -n web"), /3\s+deployed.*2 \(bad\)\s+superseded/s);
 }
 
@@ -93,7 +74,7 @@ export const finishes: Story = (opened) => {
 
   test("the agent's proposal keeps its vote, and rolls back", async () => {
     await finish(opened(), "r-yrn73my", { voter: finn });
-    assert.match(imageOf(deployment(opened(), "shop", "checkout")), /checkout:v2\.41\.3$/);
+    assert.match(imageOf(opened(), "shop", "checkout"), /checkout:v2\.41\.3$/);
   });
 
   test("the Helm rollback keeps its vote, and stores revision 3", () => finishHelmRollback(opened()));

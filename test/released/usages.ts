@@ -15,14 +15,20 @@ export interface Flag {
   readonly isNeeded: boolean;
 }
 
-/** Lines as a release kept them: what begins with a bracket goes on with the one before. */
+/** Such as `CLUSTER: [--context NAME]`, which says what `CLUSTER` stands for at the end of a usage. */
+const definition = /^([A-Z]+): (.*)/;
+
+/** Lines as a release kept them: what begins with a bracket or a flag goes on with the one before. */
 export function usagesIn(lines: readonly string[]): readonly Usage[] {
   const whole: string[] = [];
   for (const line of lines) {
-    if (line.startsWith("[")) whole.push(`${whole.pop() ?? ""} ${line}`);
+    if (/^[[-]/.test(line)) whole.push(`${whole.pop() ?? ""} ${line}`);
     else whole.push(line);
   }
-  return whole.map(usageOf);
+  const defined = new Map(whole.map((line) => definition.exec(line)).map((found) => [found?.[1], found?.[2]]));
+  return whole
+    .filter((line) => !definition.test(line))
+    .map((line) => usageOf(line.replace(/\b[A-Z]+$/, (word) => defined.get(word) ?? word)));
 }
 
 function usageOf(text: string): Usage {
