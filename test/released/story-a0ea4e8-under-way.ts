@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { waitForCardText } from "../support/chat.ts";
-import { waitForPost } from "../support/incidents.ts";
+import { lineOf, waitForPost } from "../support/incidents.ts";
 import { writesFor } from "../support/scenario-steps.ts";
 import { cardSaying, crashOnePod } from "../support/undo-if-worse.ts";
 import type { SavedDemo } from "./saved-demo.ts";
@@ -39,6 +39,7 @@ export const resumes: Story = (opened) => {
   test("the armed undo runs when a pod crashes", async () => {
     const demo = opened();
     assert.equal(replicas(demo, "shop", "search"), 3);
+    assert.match(lineOf(savedCard(demo, "r-datg2er")), /Undo if worse until .* 2026-12-28 18:56 UTC/);
     crashOnePod(demo, "search");
     await waitForUndo(demo, "r-datg2er");
     assert.equal(replicas(demo, "shop", "search"), 2);

@@ -69,6 +69,8 @@ const values: Readonly<Record<string, string>> = {
   "followup ticket id": "inc-12.3",
   "audit until": "1h",
   "helm diff from": "2",
+  "watch until": "healthy",
+  topics: "problems",
   since: "15m",
   tail: "50",
   limit: "5",
