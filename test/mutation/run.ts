@@ -16,6 +16,7 @@ const usage = `npm run test:mutation                  every guard in the files o
 npm run test:mutation -- PLACE...      only those in a folder, in a file, or at FILE:LINE
 --tests PATH     tries only the test files whose path begins so; may be repeated
 --max-tests N    tries at most N tests on a guard
+--no-types       leaves out the type checker, which takes longest for a few guards
 --workers N      test processes at once; 4 by default
 --fresh          forgets which tests set off which guards; do this when the source has changed much`;
 
@@ -27,6 +28,7 @@ const { values, positionals } = parseArgs({
     tests: { type: "string", multiple: true, default: ["test/"] },
     "max-tests": { type: "string", default: "Infinity" },
     workers: { type: "string", default: "4" },
+    "no-types": { type: "boolean" },
     fresh: { type: "boolean" },
     help: { type: "boolean" },
   },
@@ -70,7 +72,7 @@ function report(verdict: Verdict, guard: Guard, detail: string): void {
 
 const coverage = await measureCoverage(testFiles, runners);
 const reasons = readReasons();
-const neededByTypes = findNeededByTypes(guards, mkdtempSync(join(scratch, "types-")));
+const neededByTypes = findNeededByTypes(values["no-types"] ? [] : guards, mkdtempSync(join(scratch, "types-")));
 await shareOut(guards, runners, async (guard, runner) => {
   const reason = reasons.get(guard.id);
   if (neededByTypes.has(guard)) return report("types", guard, "it does not compile");

@@ -1,13 +1,23 @@
 // Disables one guard, and runs the tests that set it off until one of them fails.
-import type { CoveringTest } from "./coverage.ts";
+import { hash } from "node:crypto";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { type CoveringTest, coverageFolder } from "./coverage.ts";
 import type { Guard } from "./guards.ts";
 import type { Runner } from "./runner.ts";
 
-/** Those that do least come first, and one of each file before a second of any: neighbours tend to miss the same things. */
+/** Holds the name of the test that noticed the guard last time. */
+const lastTestFile = ({ id }: Guard): string => `${coverageFolder}/${hash("sha256", id)}`;
+
+const nameOf = ({ file, test }: CoveringTest): string => `${file}: ${test}`;
+
+/** The last to notice it comes first, then the cheapest. A file's further tests rank lower: they tend to miss the same things. */
 export function testsFor(guard: Guard, coverage: readonly CoveringTest[]): readonly CoveringTest[] {
   const firing = coverage.filter(({ fired }) => fired.includes(guard.id)).toSorted((a, b) => a.costMs - b.costMs);
+  const last = existsSync(lastTestFile(guard)) ? readFileSync(lastTestFile(guard), "utf8") : null;
   return [...Map.groupBy(firing, ({ file }) => file).values()]
-    .flatMap((ofFile) => ofFile.map((test, rank) => ({ test, weight: (test.costMs + 100) * (rank + 1) })))
+    .flatMap((ofFile) =>
+      ofFile.map((test, rank) => ({ test, weight: nameOf(test) === last ? 0 : (test.costMs + 100) * (rank + 1) })),
+    )
     .toSorted((a, b) => a.weight - b.weight)
     .map(({ test }) => test);
 }
@@ -24,7 +34,9 @@ export async function findNoticingTest(
     // A test that never met the guard has failed for another reason.
     if (without !== undefined && (without.error === null || !without.fired.includes(guard.id))) continue;
     const [control] = await runner.run(job);
-    if (control?.error === null) return candidate;
+    if (control?.error !== null) continue;
+    writeFileSync(lastTestFile(guard), nameOf(candidate));
+    return candidate;
   }
   return null;
 }
