@@ -1,0 +1,41 @@
+// Tests the verbs that run at once: one run for each delivery, and whom the policy is asked about.
+import assert from "node:assert/strict";
+import { mock, test } from "node:test";
+import { message } from "../../src/core/messages/message.ts";
+import { isRefusal, refuse } from "../../src/core/refusal.ts";
+import { runImmediate } from "../../src/dispatch/handle-own.ts";
+import { questionOfImmediate } from "../../src/dispatch/plan/question.ts";
+import { start } from "../approvals/make.ts";
+import { fakeHandling, inputOf, person, resolve } from "./fake-handling.ts";
+
+test("a command that Slack delivers twice runs once, and is answered once", async () => {
+  const handling = fakeHandling();
+  const run = mock.fn(async () => message("Done.", []));
+  const command = await resolve(handling, "incident service checkout", { run });
+  assert.equal((await runImmediate(handling, command)).kind, "message");
+  assert.deepEqual(await runImmediate(handling, command), { kind: "nothing" });
+  assert.equal(run.mock.callCount(), 1);
+  await runImmediate(handling, { ...command, input: inputOf(command.input.text, { deliveryKey: "slash:2" }) });
+  assert.equal(run.mock.callCount(), 2);
+});
+
+test("a service that is not found is read another way only once, since a reading may record a refusal", async () => {
+  const handling = fakeHandling();
+  const run = async () => refuse("no-such-target", "There is no workload named “Checkout”.", "Type another.");
+  const offer = { kind: "refusal", refusal: refuse("no-such-target", "Did you mean checkout?", "") } as const;
+  const otherReading = mock.fn(async () => offer);
+  const command = await resolve(handling, "incident service Checkout", { run });
+  assert.equal(await runImmediate(handling, { ...command, otherReading }), offer);
+  assert.equal(otherReading.mock.callCount(), 1);
+});
+
+test("the delegate is looked up for the policy, but “me” is not taken for a user id", async () => {
+  const handling = fakeHandling();
+  const people = { person: async (userId: string) => refuse("not-a-member", `${userId} is unknown.`, "") };
+  const questionOf = async (to: string) => {
+    const { invoked } = await resolve(handling, `delegate ${to} for 2d because of a holiday`);
+    return questionOfImmediate({ ...handling.deps, people }, invoked, { person, now: start, dryRun: false });
+  };
+  assert.deepEqual(await questionOf("@U0BEN0001"), await people.person("U0BEN0001"));
+  assert.ok(!isRefusal(await questionOf("me")));
+});

@@ -1,0 +1,127 @@
+// Tests when a change gets no automatic undo, and what the planning of its undo reads.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { verbs } from "../../../src/commands/index.ts";
+import { type JsonObject, numberAt } from "../../../src/core/json/json.ts";
+import type { KubeObject, ObjectRef } from "../../../src/core/kube/kube.ts";
+import { noEffects } from "../../../src/core/ports/effects.ts";
+import type { Ports } from "../../../src/core/ports/index.ts";
+import type { PreviewedChange } from "../../../src/core/records/object-change.ts";
+import type { Plan } from "../../../src/core/records/plan.ts";
+import { isRefusal } from "../../../src/core/refusal.ts";
+import { withUndo } from "../../../src/dispatch/plan/with-undo.ts";
+import { makePlan, minute } from "../../approvals/make.ts";
+import { commandContext, object, refTo } from "../../commands/make.ts";
+import { clustersOf } from "../clusters.ts";
+
+const checkout = refTo("Deployment");
+const cart = { ...checkout, name: "cart", uid: "u2" };
+const withReplicas = (replicas: number): KubeObject => object("Deployment", { replicas });
+
+function scaling(from: number, to: number, ref: ObjectRef = checkout): Plan {
+  const plan = makePlan(`Scale to ${to}`);
+  const change = { ...plan.changes[0], object: ref, before: withReplicas(from), after: withReplicas(to) };
+  return {
+    ...plan,
+    verb: "scale",
+    changes: [change as PreviewedChange],
+    goals: [{ kind: "replicas", object: ref, replicas: to }],
+    undo: { kind: "command", invocation: { verb: "scale", args: { replicas: String(from) } }, says: "Scale back" },
+  };
+}
+
+const [forth, back] = [scaling(3, 5), scaling(5, 3)];
+const healthy = { observedGeneration: 2, replicas: 3, updatedReplicas: 3, availableReplicas: 3, readyReplicas: 3 };
+
+interface Case {
+  readonly plan?: Partial<Plan>;
+  readonly undo?: Partial<Plan>;
+  readonly status?: JsonObject;
+  readonly pods?: readonly KubeObject[];
+  readonly held?: readonly ObjectRef[];
+  readonly enabled?: boolean;
+  /** Gets the ports that the undo is planned with. */
+  readonly observe?: (ports: Ports) => Promise<void>;
+}
+
+/** The title of the undo, or the message of the refusal. */
+async function outcomeOf({ plan, undo, status, pods = [], held = [], enabled = true, observe }: Case): Promise<string> {
+  const clusters = clustersOf({ cluster: "production", namespaces: ["shop"], objects: [] });
+  Object.assign(clusters.get("production") ?? {}, {
+    read: async () => ({ ...object("Deployment", {}, { generation: 2 }), status: { ...healthy, ...status } }),
+    list: async () => ({ items: pods }),
+  });
+  const planned = await withUndo(
+    {
+      config: { afterChange: { enabled, windowMs: 5 * minute } } as never,
+      effects: noEffects,
+      ports: { clusters, pastChanges: { held: async () => held.map((one) => ({ object: one })) } } as never,
+      async plan(ports) {
+        await observe?.(ports);
+        return { ...back, ...undo };
+      },
+    },
+    { action: verbs.get("scale") as never, args: {}, commandContext, digestKey: "key" },
+    { ...forth, ...plan },
+  );
+  return isRefusal(planned) ? planned.message : (planned.undoIfWorse?.title ?? "");
+}
+
+const rollout = { goals: [{ kind: "rollout", object: checkout }] } as unknown as Partial<Plan>;
+const noneReady = { readyReplicas: 0, availableReplicas: 0 };
+const timedOut = { conditions: [{ type: "Progressing", reason: "ProgressDeadlineExceeded" }] };
+const starting = { kind: "Pod", metadata: { name: "checkout-1" }, spec: {}, status: { phase: "Running" } };
+const restart = { kind: "command", invocation: { verb: "restart", args: { replicas: "3" } }, says: "" } as const;
+const end = { afterMs: minute, field: ["spec", "replicas"], before: 3, during: 5 };
+
+const accepted: Readonly<Record<string, Case>> = {
+  "a scale of a healthy workload": {},
+  "a new revision of a healthy workload": { plan: rollout },
+  "a scale of a workload without a ready pod": { status: noneReady },
+  "a new revision while an added pod starts": { plan: rollout, status: { availableReplicas: 2, readyReplicas: 2 } },
+  "a change while another workload is changed temporarily": { held: [cart] },
+};
+
+for (const [name, given] of Object.entries(accepted))
+  test(`${name} gets its undo`, async () => assert.equal(await outcomeOf(given), "Scale to 3"));
+
+const refused: readonly (readonly [string, Case, RegExp])[] = [
+  ["the check after a change is off", { enabled: false }, /switched off \(afterChange\.enabled\)/],
+  ["the plan has two changes", { plan: { changes: [...forth.changes, ...forth.changes] } }, /more than one change/],
+  ["the change ends by itself", { plan: { end } }, /more than one change/],
+  ["another stage follows", { plan: { followUp: { verb: "scale", args: {} } } }, /more than one change/],
+  ["a Rollout runs the pods", { plan: { goals: [{ kind: "status", object: checkout }] as never } }, /An Argo Rollout/],
+  ["the undo is another verb", { plan: { undo: restart } }, /No single command undoes it/],
+  ["the plan has no goal", { plan: { goals: [] } }, /It replaces no pod now/],
+  [
+    "the undo itself has two changes",
+    { undo: { changes: [...back.changes, ...back.changes] } },
+    /more than one change/,
+  ],
+  ["the undo restores another value", { undo: scaling(5, 4) }, /would not restore the same fields/],
+  [
+    "the workload was replaced",
+    { undo: scaling(5, 3, { ...checkout, uid: "u9" }) },
+    /would not restore the same fields/,
+  ],
+  ["a temporary change is not over", { held: [checkout] }, /A temporary change of checkout is not over yet/],
+  ["the last rollout failed", { status: timedOut }, /known to be bad\. Its last rollout failed/],
+  ["old pods still run", { plan: rollout, status: { updatedReplicas: 1 } }, /last rollout has not ended/],
+  ["the controller is behind", { plan: rollout, status: { observedGeneration: 1 } }, /last rollout has not ended/],
+  ["there is no pod", { plan: rollout, status: noneReady }, /It has no pods/],
+  ["no pod is ready", { plan: rollout, status: noneReady, pods: [starting] }, /known to be bad\. None of its pods/],
+];
+
+for (const [name, given, says] of refused)
+  test(`there is no automatic undo if ${name}`, async () => assert.match(await outcomeOf(given), says));
+
+test("the undo is planned with the changed workload as it will be, and with others as they are", async () => {
+  const replicas: number[] = [];
+  await outcomeOf({
+    async observe({ clusters }) {
+      for (const ref of [checkout, cart])
+        replicas.push(numberAt((await clusters.get("production")?.read(ref)) as KubeObject, 0, "spec", "replicas"));
+    },
+  });
+  assert.deepEqual(replicas, [5, 3]);
+});
