@@ -1,0 +1,74 @@
+// The port to a Git repository, answered from memory. A test replaces single methods to stage an answer.
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import type { GitRepository, HostAnswer, PullRequest } from "../../../../src/core/ports/git.ts";
+import type { FakePullRequest, FakeRepository } from "../../../../src/integrations/system/git/fake-repository.ts";
+
+export const repositoryUrl = "https://git.example/acme/deploy";
+export const mergeWithinMs = 600_000;
+
+export type MemoryHost = { -readonly [Key in keyof GitRepository]: GitRepository[Key] } & {
+  /** The writes that it has carried out. */
+  readonly writes: string[];
+};
+
+export function memoryHost(git: FakeRepository): MemoryHost {
+  const writes: string[] = [];
+  const done = <T>(write: string, value: T): HostAnswer<T> => {
+    writes.push(write);
+    return { kind: "done", value };
+  };
+  const numbered = (number: number) => git.pullRequests[number - 1] as FakePullRequest;
+  const shown = (pull: FakePullRequest): PullRequest => ({
+    ...pull,
+    url: `${repositoryUrl}/pulls/${pull.number}`,
+    blockedBy: pull.state === "open" ? git.lacks(pull) : null,
+    says: "ci",
+  });
+  return {
+    writes,
+    system: "gitea",
+    identity: "https://git.example",
+    clusters: [],
+    settings: { name: git.name, delivery: "pullRequest", branches: [], mergeWithinMs, allowedRemotes: [], places: [] },
+    matches: (url) => url === repositoryUrl,
+    commitUrl: (id) => `${repositoryUrl}/commit/${id}`,
+    async head(name) {
+      const branch = name || git.defaultBranch;
+      const commit = git.branches.get(branch);
+      return commit === undefined ? null : { branch, commit };
+    },
+    async withTree(commit, use) {
+      const directory = mkdtempSync(join(tmpdir(), "countersign-"));
+      for (const [path, { content }] of git.get(commit).files) {
+        mkdirSync(dirname(join(directory, path)), { recursive: true });
+        writeFileSync(join(directory, path), content);
+      }
+      return use(directory).finally(() => rmSync(directory, { recursive: true }));
+    },
+    readFile: async (commit, path) => git.read(commit, path),
+    commitsBetween: async (from, to) => ({ commits: git.between(from, to), isComplete: true }),
+    async commit({ branch, parent, message, files }) {
+      const changes = Object.fromEntries(files.map(({ path, after }) => [path, after]));
+      const commit = git.store([parent], changes, { message });
+      git.setBranch(branch, commit.id);
+      return done("commit", commit);
+    },
+    async deleteBranch(branch) {
+      git.deleteBranch(branch);
+      return done("delete branch", null);
+    },
+    openPullRequest: async (wanted) => done("open", shown(git.open(wanted) as FakePullRequest)),
+    async findPullRequest(branch) {
+      const pull = git.pullRequests.findLast((one) => one.branch === branch);
+      return pull === undefined ? null : shown(pull);
+    },
+    pullRequest: async (number) => shown(numbered(number)),
+    merge: async (number) => done("merge", git.merge(numbered(number)).id),
+    async closePullRequest(number) {
+      numbered(number).state = "closed";
+      return done("close", null);
+    },
+  };
+}
