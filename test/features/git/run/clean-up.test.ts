@@ -52,6 +52,13 @@ test("nothing is closed or deleted while the audit log can't be written", async 
   assert.deepEqual([codeOf(await round()), host.writes], ["audit-unavailable", []]);
 });
 
+test("nothing is closed or deleted while the pull request can't be read", async (t) => {
+  const { propose, round, host } = await cancelled(t);
+  await propose();
+  host.pullRequest = async () => unreachable;
+  assert.deepEqual([await round(), host.writes], [unreachable, []]);
+});
+
 test("nothing is closed or deleted while a merge may still land", async (t) => {
   const { propose, advance, round, host, clock } = await cancelled(t);
   await propose();

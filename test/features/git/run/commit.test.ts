@@ -1,6 +1,7 @@
 // Tests what keeps the bot from making a commit, and how it tells its own commit from others.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { GitRepository } from "../../../../src/core/ports/git.ts";
 import { isRefusal, refuse } from "../../../../src/core/refusal.ts";
 import type { CommitStep } from "../../../../src/dispatch/handling.ts";
 import { approvedFiles, approvedHead } from "../../../../src/features/git/run/approved.ts";
@@ -52,6 +53,33 @@ test("no commit is made, and no pull request opened, once the plan has another d
   assert.deepEqual(staged.host.writes, []);
 });
 
+const hindrances: Record<string, readonly [(staged: Staged) => unknown, RegExp]> = {
+  "its repository is no longer configured": [
+    ({ host }) => Object.assign(host, { identity: "https://other.example" }),
+    /"failed".*no longer has repository acme\/deploy/,
+  ],
+  "its plan can't be made again": [
+    ({ deps }) => Object.assign(deps, { verbs: new Map() }),
+    /"failed".*“rollback” no longer exists/,
+  ],
+  "a file can't be read": [
+    ({ host }) => Object.assign(host, { readFile: async () => unreachable }),
+    /"failed".*The host did not answer/,
+  ],
+  "a file is gone": [
+    ({ host }) => Object.assign(host, { readFile: async () => null }),
+    /"failed".*checkout\.yaml is not what was approved/,
+  ],
+  "another runner has taken over": [({ takeOver }) => takeOver(), /"lost".*Another replica has taken over/],
+};
+for (const [what, [change, outcome]] of Object.entries(hindrances))
+  test(`no commit is made if ${what}`, async (t) => {
+    const staged = await stage(t);
+    await change(staged);
+    assert.match(JSON.stringify(await commit(staged)), outcome);
+    assert.deepEqual(staged.host.writes, []);
+  });
+
 test("a pull request that the host refuses fails the request", async (t) => {
   const staged = await stage(t);
   staged.host.openPullRequest = async () => ({ kind: "refused", refusal: unreachable });
@@ -99,6 +127,17 @@ test("a commit that follows other changes of its plan is made only on a head tha
   assert.deepEqual(await head(), { head: unrelated.id, plan: request.plan });
   git.push("main", { "extra.yaml": "{}" });
   assert.match(messageOf(await head()), /shop renders more than was approved/);
+});
+
+test("a commit that follows other changes of its plan needs its branch, with the approved files", async (t) => {
+  const { acting, run, request, git, host } = await stage(t);
+  const why = async () => messageOf(await approvedHead(acting, { ...run, index: 1 }, request));
+  git.push("main", { [path]: "tag: v3\n" });
+  assert.equal(await why(), `${path} is not what was approved.`);
+  git.deleteBranch("main");
+  assert.equal(await why(), "The branch main is gone.");
+  host.head = async () => unreachable;
+  assert.equal(await why(), unreachable.message);
 });
 
 test("a call is given up after four attempts, and at once if the host refuses it", async (t) => {
@@ -154,6 +193,18 @@ test("a commit does not count as missing if the host lists only some of the comm
   assert.equal(codeOf(await findCommit(run, base)), "over-limit");
 });
 
+test("a commit counts as missing if its branch is, and not if a read gets no answer", async (t) => {
+  const { run, host, base, branch, pushOwn } = await stage(t);
+  assert.equal(await findCommit(run, base), null);
+  const own = pushOwn(branch);
+  const withoutTree = (id: string): Partial<GitRepository> => ({
+    withTree: async (commit, use) => (commit === id ? unreachable : host.withTree(commit, use)),
+  });
+  const noAnswer = async () => unreachable;
+  for (const broken of [{ head: noAnswer }, { commitsBetween: noAnswer }, withoutTree(base), withoutTree(own.id)])
+    assert.equal(await findCommit({ ...run, repository: { ...host, ...broken } }, base), unreachable);
+});
+
 test("a commit with the bot's trailer is not the bot's if it overwrites other content than was approved", async (t) => {
   const { run, git, base, pushOwn } = await stage(t, direct);
   git.push("main", { [path]: "tag: v3\nreplicas: 5\n" });
@@ -161,11 +212,13 @@ test("a commit with the bot's trailer is not the bot's if it overwrites other co
   assert.equal(await findCommit(run, base), null);
 });
 
-test("a merge commit with the bot's trailer and edit is not the bot's", async (t) => {
+test("a commit with the bot's trailer and edit is not the bot's if it has two parents, or none", async (t) => {
   const { run, git, base, message } = await stage(t, direct);
   const side = git.store([base], { "extra.yaml": "{}" });
-  git.setBranch("main", git.store([base, side.id], { [path]: newText }, { message }).id);
-  assert.equal(await findCommit(run, base), null);
+  for (const parents of [[base, side.id], []]) {
+    git.setBranch("main", git.store(parents, { [path]: newText }, { message }).id);
+    assert.equal(await findCommit(run, base), null);
+  }
 });
 
 test("no call is sent without a recorded intent, nor while changes are blocked", async (t) => {

@@ -84,6 +84,19 @@ test("a pull request is not merged under a policy that another replica has just 
   assert.deepEqual([staged.host.writes, await staged.audited()], [[], []]);
 });
 
+for (const read of ["commitsBetween", "pullRequest", "head"] as const)
+  test(`a pull request is not merged if the last checks get no answer to ${read}`, async (t) => {
+    const staged = await proposed(t);
+    staged.host[read] = async () => unreachable;
+    await assertDenied(staged, "target-unreachable", /The host did not answer/);
+  });
+
+test("a pull request is not merged once its requester has left", async (t) => {
+  const staged = await proposed(t);
+  staged.people.delete("asker");
+  await assertDenied(staged, "not-a-member", /asker has left/);
+});
+
 test("a pull request is not merged once an approver has left", async (t) => {
   const staged = await proposed(t);
   staged.people.delete("ben");
@@ -126,6 +139,13 @@ for (const [what, [change, why]] of Object.entries(ends))
     assert.deepEqual(staged.host.writes, []);
   });
 
+test("a pull request that was closed is reported as closed, also if its time is over too", async (t) => {
+  const { pull, clock, look } = await proposed(t);
+  pull.state = "closed";
+  clock.set(start + mergeWithinMs);
+  assert.equal((await look())[0], "Somebody closed pull request #1.");
+});
+
 const waits: Record<string, readonly [(staged: Proposed) => unknown, string]> = {
   "its checks run": [({ git }) => git.protections.set("main", { checks: ["ci"] }), "Waiting for the checks: ci"],
   "an earlier merge may still land": [
@@ -152,6 +172,15 @@ test("a pull request that somebody else has merged is recorded, and not merged a
   const { git, pull, look, host, progress } = await proposed(t);
   const merged = git.merge(pull);
   assert.deepEqual([await look(), host.writes, (await progress()).landed?.id], [[null, ""], [], merged.id]);
+});
+
+test("a runner that can't record a merge after a takeover does not go on as if it had", async (t) => {
+  const { git, pull, takeOver, look, clock, progress } = await proposed(t);
+  git.merge(pull);
+  await takeOver();
+  await look();
+  assert.ok(clock.now() > start, "it does not wait");
+  assert.equal((await progress()).landed, undefined);
 });
 
 test("the branch stays locked while a merge may still land", async (t) => {

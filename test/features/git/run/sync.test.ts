@@ -53,6 +53,11 @@ const hindrances: Record<string, readonly [(staged: Landed) => unknown, RegExp]>
     ({ changeApp, argo }) => changeApp({ metadata: { ...mapAt(argo.app, "metadata"), uid: "app-2" } }),
     /^failed: Somebody deleted Argo CD application shop and created it again/,
   ],
+  "it is gone": [({ argo }) => Object.assign(argo, { read: async () => null }), /^failed: .*shop no longer exists/],
+  "the commit is not in its branch": [
+    ({ update }) => update({}, { commit: {} }),
+    /^aborted: The commit is not in its branch/,
+  ],
   "the time for the sync is over": [
     ({ clock, request }) => clock.set(start + request.plan.verifyWithinMs + 1),
     /^failed: .*The time for the sync is over/,
@@ -75,10 +80,28 @@ const hindrances: Record<string, readonly [(staged: Landed) => unknown, RegExp]>
 for (const [what, [change, outcome]] of Object.entries(hindrances))
   test(`the bot does not sync an app if ${what}`, async (t) => {
     const staged = await landed(t);
-    change(staged);
+    await change(staged);
     assert.match(await staged.follow(), outcome);
     assert.deepEqual(staged.argo.patches, []);
   });
+
+test("a sync that is refused for good is not tried again", async (t) => {
+  const { argo, follow, audited } = await landed(t);
+  argo.write = async () => ({ kind: "refused", refusal: refuse("plan-drifted", "A webhook denies it.", "Ask why.") });
+  assert.match(await follow(), /^failed: .*but the bot stops here\. A webhook denies it/);
+  assert.deepEqual(await audited(), ["write.intended", "write.failed"]);
+});
+
+test("nothing is written to an app without a known requester, or in a cluster that is no longer configured", async (t) => {
+  const { acting, run, read, argo, audited } = await landed(t);
+  const app = await read();
+  const left = refuse("not-a-member", "asker has left.", "Ask somebody else.");
+  assert.equal(await syncToCommit({ ...acting, requester: left }, run, app), left);
+  argo.info.name = "renamed";
+  assert.equal(codeOf(await syncToCommit(acting, run, app)), "no-such-cluster");
+  await askToRefresh(acting, run, app);
+  assert.deepEqual([argo.patches, await audited()], [[], []]);
+});
 
 test("during a halt the sync waits, and nothing is rendered for it", async (t) => {
   const { halt, deps, follow, argo } = await landed(t);
