@@ -1,0 +1,88 @@
+// Tests which new requests are refused, and which are answered with an open request for the same change.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Plan } from "../../../src/core/records/plan.ts";
+import { refuse } from "../../../src/core/refusal.ts";
+import { createRequest, type NewRequest } from "../../../src/dispatch/request/create.ts";
+import { allow, asker, ben } from "../../approvals/fixtures.ts";
+import {
+  codeOf,
+  makePlan,
+  makePolicy,
+  makeQuestion,
+  makeRule,
+  minute,
+  requestId,
+  start,
+} from "../../approvals/make.ts";
+import { newChange } from "../execute/staged.ts";
+import { depsOn, nextId, sharedStore } from "../on-store.ts";
+
+const store = await sharedStore();
+const deps = depsOn(store);
+const step = { under: { request: requestId, met: null, step: "one", account: "ops" }, claim: async () => true };
+const undoes = { request: requestId, met: null, left: {}, why: "It got worse.", until: start + minute };
+
+const newPlan = () => ({ ...makePlan("Set the mode"), changes: [newChange()] }) as Plan;
+
+function asking(plan: Plan, more: object = {}, person = asker): NewRequest {
+  const id = nextId();
+  return {
+    invoked: { invocation: { verb: "rollback", args: {} } },
+    plan,
+    question: makeQuestion(),
+    decision: allow,
+    commandContext: { person, requestId: id, requestedAt: start, reason: null, channelId: "C1" },
+    reason: null,
+    authors: [],
+    askedIn: { channelId: "C1", ts: null },
+    digestKey: "k",
+    deliveryKey: id,
+    ...more,
+  } as unknown as NewRequest;
+}
+
+async function outcomeOf(asked: NewRequest, given = deps): Promise<string> {
+  const made = await createRequest(given, asked);
+  const isStored = (await store.requests.get(asked.commandContext.requestId ?? assert.fail())) !== null;
+  assert.equal(isStored, !("kind" in made));
+  if (!("kind" in made)) return "stored";
+  return made.kind === "asked-before" ? made.kind : codeOf(made);
+}
+
+test("a change without the undo that a rule demands is refused, unless it is an approved undo itself", async () => {
+  const policy = makePolicy([{ ...makeRule("with-undo", {}, { kind: "allow" }), undoIfWorse: true }]);
+  const demanding = depsOn(store, { policy: () => policy });
+  assert.equal(await outcomeOf(asking(newPlan(), { step }), demanding), "no-exact-undo");
+  assert.equal(await outcomeOf(asking(newPlan(), { undoes }), demanding), "stored");
+});
+
+test("a step of a run can't approve a deployment", async () => {
+  const plan = { ...newPlan(), triggeredBy: { userIds: [], requests: "shop" } };
+  assert.equal(await outcomeOf(asking(plan, { step })), "not-eligible");
+  assert.equal(await outcomeOf(asking(plan)), "stored");
+});
+
+test("only a typed command is answered with somebody else's request for the same change", async () => {
+  const plan = newPlan();
+  assert.equal(await outcomeOf(asking(plan)), "stored");
+  assert.equal(await outcomeOf(asking(plan, { isTyped: true }, ben)), "asked-before");
+  assert.equal(await outcomeOf(asking(plan, {}, ben)), "stored");
+});
+
+test("a repeated command is answered with its first request, but a step or an undo gets its own", async () => {
+  const plan = newPlan();
+  assert.equal(await outcomeOf(asking(plan)), "stored");
+  assert.equal(await outcomeOf(asking(plan)), "asked-before");
+  assert.equal(await outcomeOf(asking(plan, { step })), "stored");
+  assert.equal(await outcomeOf(asking(plan, { undoes })), "stored");
+});
+
+test("the workers are woken only for a request that is stored", async (t) => {
+  const nudge = t.mock.fn();
+  const admits = async () => refuse("busy", "Too many requests are open.", "Try again later.");
+  assert.equal(await outcomeOf(asking(newPlan(), { admits }), { ...deps, nudge }), "busy");
+  assert.equal(nudge.mock.callCount(), 0);
+  assert.equal(await outcomeOf(asking(newPlan()), { ...deps, nudge }), "stored");
+  assert.equal(nudge.mock.callCount(), 1);
+});
