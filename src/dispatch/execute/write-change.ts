@@ -160,6 +160,8 @@ export function showsDone(change: PreviewedChange, live: KubeObject | null, requ
   if (live === null || change.after === null) return false;
   if (change.operation === "update" && textAt(live, "metadata", "uid") !== change.object.uid) return false;
   if (textAt(mapAt(live, "metadata", "annotations"), requestAnnotation) === requestId) return true;
+  // A creation has no fields before it, so all that it sets are compared.
+  if (change.operation === "create") return pathsChangedSince(change, live, []).length === 0;
   const wanted = fieldDifferences(change.before, change.after);
   const still = new Set(fromApproved(change, live).map((one) => one.path));
   return wanted.length > 0 && wanted.every((field) => !still.has(field.path));
