@@ -1,0 +1,206 @@
+// Stages a claimed request for the executor: the real lifecycle, a store in memory, and a cluster that answers by a script.
+import assert from "node:assert/strict";
+import type { Json } from "../../../src/core/json/json.ts";
+import type { Call, KubeObject } from "../../../src/core/kube/kube.ts";
+import type { Clock } from "../../../src/core/ports/clock.ts";
+import type { Caller, Cluster, WriteOptions, WriteOutcome } from "../../../src/core/ports/clusters.ts";
+import { noSystems } from "../../../src/core/ports/systems.ts";
+import type { AuditEvent } from "../../../src/core/records/audit.ts";
+import type { Plan, PlannedChange } from "../../../src/core/records/plan.ts";
+import type { Request, StepRecord } from "../../../src/core/records/request.ts";
+import type { Refusal } from "../../../src/core/refusal.ts";
+import type { Deps } from "../../../src/dispatch/deps.ts";
+import { applyChanges } from "../../../src/dispatch/execute/apply-changes.ts";
+import type { ApplyOutcome, ExecutionContext } from "../../../src/dispatch/handling.ts";
+import { asker, everyone, executing, held } from "../../approvals/fixtures.ts";
+import { makePolicy, makeRule, start } from "../../approvals/make.ts";
+import { after, live, update } from "./samples.ts";
+
+/** An answer, or a function that makes something else happen first. */
+export type Scripted<T> = T | ((at: Stage) => T);
+
+export interface Script {
+  /** Default: one update of the sample ConfigMap. */
+  readonly changes?: readonly PlannedChange[];
+  /** What is recorded of the first change. */
+  readonly known?: StepRecord["state"];
+  readonly request?: Partial<Request>;
+  readonly plan?: Partial<Plan>;
+  readonly deps?: Partial<Deps>;
+  /** The cluster's answers in order. A call beyond them fails the test. */
+  readonly reads?: readonly Scripted<KubeObject | null | Refusal>[];
+  readonly writes?: readonly Scripted<WriteOutcome>[];
+  /** null: it is no longer configured. */
+  readonly cluster?: Partial<Cluster> | null;
+}
+
+/** The verb of the staged request. Planned again, it gives these changes. */
+export function verbsPlanning(changes: readonly PlannedChange[]): Deps["verbs"] {
+  const decide = () => ({ ...executing().plan, changes });
+  const verb = { name: "rollback", kind: "change", params: {}, needs: [], observe: async () => null, decide };
+  return new Map([[verb.name, verb]]) as unknown as Deps["verbs"];
+}
+
+export class Stage {
+  /** The request as the store has it. */
+  stored: Request;
+  now = start;
+  isLeaving = false;
+  /** The writes to the cluster: `fence`, or the method of the approved call. */
+  readonly sent: string[] = [];
+  readonly callers: Caller[] = [];
+  /** The keys of the messages that were queued. */
+  readonly posted: string[] = [];
+  readonly settings = new Map<string, Json>();
+  readonly acting: ExecutionContext;
+  /** Runs after each transaction. */
+  afterCommit: () => void = () => undefined;
+
+  constructor(script: Script = {}) {
+    const { changes = [update], known } = script;
+    const { execution, plan, ...claimed } = executing();
+    assert.ok(execution !== null);
+    const step = { index: 0, object: "logging", says: "As recorded.", resourceVersion: null, auditId: null };
+    this.stored = {
+      ...claimed,
+      plan: { ...plan, changes, ...script.plan },
+      execution: { ...execution, steps: known === undefined ? [] : [{ ...step, state: known }] },
+      ...script.request,
+    };
+    const cluster = this.#cluster(script);
+    const clusters = { all: () => [], get: () => cluster };
+    const as = (caller: Caller) => {
+      this.callers.push(caller);
+      return clusters;
+    };
+    const deps = { ...this.#deps(), clusters: { ...clusters, as }, verbs: verbsPlanning(changes), ...script.deps };
+    const portsFor = () => ({ clusters });
+    this.acting = { deps, clusters, portsFor, requester: asker, watchers: new Map() } as unknown as ExecutionContext;
+  }
+
+  /** `refusal` is what the check before an unsent change says. */
+  apply(refusal: Refusal | null = null): Promise<ApplyOutcome> {
+    const how = { holder: held, maySend: async () => refusal, mustLeave: () => this.isLeaving };
+    return applyChanges(this.acting, this.stored, how);
+  }
+
+  get steps(): readonly StepRecord["state"][] {
+    return (this.stored.execution?.steps ?? []).map(({ state }) => state);
+  }
+
+  get leaseUntil(): number {
+    return this.stored.execution?.leaseUntil ?? 0;
+  }
+
+  #deps() {
+    const clock: Clock = {
+      now: () => this.now,
+      // A wait that can be aborted runs beside the work, and lasts until then. Any other is over at once.
+      wait: async (ms, signal) => {
+        if (signal === undefined) this.now += ms;
+        else if (!signal.aborted) await new Promise((resolve) => signal.addEventListener("abort", resolve));
+      },
+    };
+    const policy = makePolicy([makeRule("all", {}, { kind: "allow" })]);
+    return {
+      clock,
+      store: this.#store(),
+      runner: "r2",
+      log: { debug() {}, info() {}, warn() {}, error() {} },
+      config: { clusters: [] },
+      channels: { approvals: "C2", audit: "C3" },
+      features: [],
+      systems: noSystems,
+      effects: { get: () => null },
+      people: { person: async (userId: string) => everyone.find(({ account }) => account.userId === userId) },
+      policy: () => policy,
+      freezesNow: async () => ({ freezes: [], asOf: this.now }),
+      checkChangesAllowed: () => null,
+      nudge() {},
+    };
+  }
+
+  #store() {
+    const ignore = async () => undefined;
+    const tx = {
+      requests: {
+        get: async (id: string) => (id === this.stored.id ? this.stored : null),
+        list: async () => [],
+        replace: async (next: Request) => {
+          this.stored = next;
+          return true;
+        },
+      },
+      settings: { get: async (name: string) => this.settings.get(name) ?? null },
+      audit: { append: async (event: AuditEvent) => ({ ...event, seq: 1, at: this.now, hash: "" }) },
+      outbox: { put: async ({ key }: { readonly key: string }) => this.posted.push(key) },
+      jobs: { put: ignore, drop: ignore },
+      locks: { free: ignore },
+    };
+    return { ...tx, transact: (work: (given: typeof tx) => Promise<unknown>) => work(tx).finally(this.afterCommit) };
+  }
+
+  #cluster({ reads = [], writes = [], cluster }: Script) {
+    if (cluster === null) return null;
+    const [read, write] = [this.answering("read", reads), this.answering("write", writes)];
+    return {
+      readToWrite: read,
+      write: (call: Call, { requestId }: WriteOptions) => {
+        this.sent.push(requestId.startsWith("fence-") ? "fence" : call.method);
+        return write();
+      },
+      info: { name: "production", environment: "production" },
+      hide: (value: Json) => value,
+      preview: async () => live(after),
+      identity: async () => "uid-of-production",
+      finish: async () => undefined,
+      ...cluster,
+    };
+  }
+
+  /** Gives these answers in order, and fails if it is asked once more. */
+  answering<T>(what: string, answers: readonly Scripted<T>[]): () => Promise<T> {
+    const left = [...answers];
+    return async () => {
+      const next = left.shift();
+      if (next === undefined) assert.fail(`one ${what} too many`);
+      return typeof next === "function" ? (next as (at: Stage) => T)(this) : next;
+    };
+  }
+}
+
+type Event = (at: Stage) => void;
+
+/** The answer, after something has happened while it was awaited. */
+export function meanwhile<T>(event: Event, answer: T): Scripted<T> {
+  return (at: Stage) => {
+    event(at);
+    return answer;
+  };
+}
+
+export const takeOver: Event = (at) => {
+  const { execution } = at.stored;
+  assert.ok(execution !== null);
+  at.stored = { ...at.stored, execution: { ...execution, runner: "r3", fence: held.fence + 1 } };
+};
+
+export const endLease: Event = (at) => {
+  at.now = at.leaseUntil;
+};
+
+export const halt: Event = (at) => {
+  at.settings.set("halted", { by: "ann", reason: "an outage", at: at.now });
+};
+
+export const shutDown: Event = (at) => {
+  at.isLeaving = true;
+};
+
+/** An outcome in one line: how it ended, and what it says. */
+export function summaryOf(ended: ApplyOutcome): string {
+  return "says" in ended ? `${ended.kind === "stopped" ? ended.outcome : ended.kind}: ${ended.says}` : ended.kind;
+}
+
+/** Lets all work end that waits for no clock. Nothing on a stage waits for a disk or a network. */
+export const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));

@@ -1,0 +1,131 @@
+// Tests how a call without an answer is looked up, and when it may be sent again.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { pathOf, requestAnnotation } from "../../../src/core/kube/kube.ts";
+import type { PreviewedChange } from "../../../src/core/records/object-change.ts";
+import { resolveUnknownOutcome } from "../../../src/dispatch/execute/unknown-outcome.ts";
+import { held } from "../../approvals/fixtures.ts";
+import { requestId, start } from "../../approvals/make.ts";
+import {
+  after,
+  before,
+  conflict,
+  creation,
+  eviction,
+  forbidden,
+  inRun,
+  live,
+  object,
+  unanswered,
+  unapproved,
+  unreachable,
+  update,
+  written,
+} from "./samples.ts";
+import { endLease, meanwhile, type Script, Stage, summaryOf, takeOver } from "./stage.ts";
+
+async function lookUp(change: PreviewedChange, script: Script, first?: (at: Stage) => void) {
+  const at = new Stage({ changes: [change], known: "intended", ...script });
+  first?.(at);
+  const resolved = await resolveUnknownOutcome(at.acting, at.stored, { index: 0, change, holder: held });
+  return { at, ended: "says" in resolved ? summaryOf(resolved) : resolved.kind };
+}
+
+const unchanged = live(before);
+const mayArrive = /^unknown: .*the call may still arrive late/;
+
+test("a runner that was replaced neither reads nor fences", async () => {
+  const { ended } = await lookUp(update, {}, takeOver);
+  assert.match(ended, /^lost: Another replica/);
+});
+
+test("a call that landed as approved is found done, without a write", async () => {
+  const { at, ended } = await lookUp(update, { reads: [live(after)] });
+  assert.deepEqual([ended, at.steps], ["stepped", ["found-done"]]);
+});
+
+test("a call that landed with other values than the approved ones fails the request", async () => {
+  const reads = [live(unapproved, { annotations: { [requestAnnotation]: requestId } })];
+  const { at, ended } = await lookUp(update, { reads });
+  assert.match(ended, /^failed: .*a webhook or another writer changed data\.level/);
+  assert.deepEqual(at.steps, ["changed"]);
+});
+
+test("a patch of the status is not sent again if the status has changed since", async () => {
+  const call = { ...update.call, path: pathOf(object, "status") };
+  const change = { ...update, call, statusFields: ["abort"], before: { ...before, status: { abort: true } } };
+  const { ended } = await lookUp(change, { reads: [unchanged] });
+  assert.match(ended, /^unknown: .*its status has changed since/);
+});
+
+test("a call may be sent again once a fence has landed, also after a conflict", async () => {
+  const { at, ended } = await lookUp(update, { reads: [unchanged, unchanged], writes: [conflict, written] });
+  assert.deepEqual([ended, at.sent], ["not-done", ["fence", "fence"]]);
+});
+
+test("a fence without an answer is not repeated, and leaves the outcome unknown", async () => {
+  const { at, ended } = await lookUp(update, { reads: [unchanged, unchanged], writes: [unanswered] });
+  assert.match(ended, mayArrive);
+  assert.deepEqual(at.sent, ["fence"]);
+});
+
+test("no fence is written to somebody else's object that has the name of a creation", async () => {
+  const { ended } = await lookUp(creation, { reads: [live(unapproved), live(unapproved)] });
+  assert.match(ended, mayArrive);
+});
+
+test("an eviction is not fenced, and may be sent again after the wait", async () => {
+  const { ended } = await lookUp(eviction, { reads: [unchanged, unchanged] });
+  assert.equal(ended, "not-done");
+});
+
+test("a call that lands during the wait is found done", async () => {
+  const { at, ended } = await lookUp(creation, { reads: [null, live(after)] });
+  assert.deepEqual([ended, at.steps], ["stepped", ["found-done"]]);
+});
+
+test("an object that can't be read after the wait leaves the outcome unknown", async () => {
+  const { ended } = await lookUp(eviction, { reads: [unchanged, forbidden] });
+  assert.match(ended, /^unknown: .*The cluster forbids it/);
+});
+
+test("a cluster that does not answer is asked five times", async () => {
+  const four = Array.from({ length: 4 }, () => unreachable);
+  assert.equal((await lookUp(update, { reads: [...four, live(after)] })).ended, "stepped");
+  assert.match((await lookUp(update, { reads: [...four, unreachable] })).ended, /^unknown: .*does not answer/);
+});
+
+test("a cluster that forbids the read is asked once", async () => {
+  const { at, ended } = await lookUp(update, { reads: [forbidden] });
+  assert.match(ended, /^unknown: .*The cluster forbids it/);
+  assert.equal(at.now, start);
+});
+
+for (const [what, answer] of [
+  ["read again", unreachable],
+  ["wait for a late call", null],
+] as const)
+  test(`a runner whose lease has ended does not ${what}`, async () => {
+    const { ended } = await lookUp(creation, { reads: [meanwhile(endLease, answer)] });
+    assert.match(ended, /^lost: The lease of r1 .* expired/);
+  });
+
+test("a run creates an object again that is still missing after the wait", async () => {
+  assert.equal((await lookUp(creation, { request: inRun, reads: [null, null] })).ended, "not-done");
+});
+
+const withCall = (change: PreviewedChange, call: Partial<PreviewedChange["call"]>): PreviewedChange => ({
+  ...change,
+  call: { ...change.call, ...call },
+});
+
+for (const [what, change, request] of [
+  ["a person asked for it", creation, {}],
+  ["the call is no creation", withCall(update, { method: "POST" }), inRun],
+  ["the call is a patch, which the server would take twice", withCall(creation, { method: "PATCH" }), inRun],
+  ["its owner may have removed it", withCall(creation, { body: { metadata: { ownerReferences: [{}] } } }), inRun],
+  ["its TTL may have removed it", { ...creation, after: { ...after, spec: { ttlSecondsAfterFinished: 5 } } }, inRun],
+] as const)
+  test(`the call for a missing object is not sent again if ${what}`, async () => {
+    assert.match((await lookUp(change, { request, reads: [null, null] })).ended, mayArrive);
+  });
