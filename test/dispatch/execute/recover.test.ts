@@ -95,6 +95,16 @@ test("a request that was being verified is only watched again, as the requester"
   assert.deepEqual([at.stored.state, at.stored.says], ["done", "It is gone."]);
 });
 
+test("cached identities are dropped only for a request that may still write", async () => {
+  const forgotten: string[] = [];
+  for (const state of ["executing", "verifying"] as const) {
+    const people = { ...refusing("nobody", gone).people, forget: () => void forgotten.push(state) };
+    await run(interrupted({ known: "written", request: { state }, deps: { people } }));
+  }
+  await settled();
+  assert.deepEqual(forgotten, ["executing"]);
+});
+
 test("a request whose secret values can't be decrypted is ended without a look at the cluster", async () => {
   const at = interrupted({ known: "intended", request: { isUnreadable: true } });
   await run(at);

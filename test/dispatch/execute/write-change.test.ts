@@ -89,7 +89,7 @@ for (const [rule, change, found, isDone] of [
   ["an update is done if the object has the approved values", update, live(after), true],
   ["an update has landed if the object has the request's annotation", update, live(unapproved, marked), true],
   ["an update is not done while the object has its old values", update, live(before), false],
-  ["an update whose dry run gave no object is never found done", { ...update, after: null }, live(before), false],
+  ["an update with no approved result to compare is not done", { ...update, after: null }, live(after, marked), false],
   ["an update is not done if the object is gone", update, null, false],
   ["an update is not done in another object with the approved values", update, live(after, replaced), false],
   [
