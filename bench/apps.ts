@@ -7,14 +7,14 @@ import { median, medianRatio } from "./statistics.ts";
 import { type Part, startPart } from "./support/start-part.ts";
 import { inTemporaryDirectory } from "./temporary.ts";
 
-export function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
+export function measure({ quick, guards }: BenchOptions): Promise<readonly Figure[]> {
   return inTemporaryDirectory(async (directory) => {
     const kubeconfig = join(directory, "kubeconfig");
     const server = await startPart("app-cluster.ts", { detail: { kubeconfig, count: 2_000 } });
     const asker = await startPart("app-asker.ts", { detail: { directory, kubeconfig } });
     try {
-      const kubectl = findKubectl();
-      if (kubectl === null)
+      const kubectl = guards ? null : findKubectl();
+      if (kubectl === null && !guards)
         process.stdout.write("# no kubectl on PATH: nothing to compare apps with. Install it, or set KUBECTL.\n");
       const call = { kubeconfig, cache: join(directory, "kubectl-cache"), args: ["get", "applications", "-A"] };
       const emptyBytes = await asker.heapBytes();
@@ -25,16 +25,13 @@ export function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
         if (kubectl !== null) theirs.push(await timeKubectl(kubectl, call));
         ours.push(await timeApps(asker));
       }
+      const keptMb = ((await asker.heapBytes()) - emptyBytes) / 2 ** 20;
+      const kept: Figure = { name: "apps.kept", value: keptMb, unit: "MB", bound: atMost(5), decides: true };
+      if (guards) return [kept];
       const figures: Figure[] = [
         { name: "apps.first", value: first, unit: "ms" },
         { name: "apps.countersign", value: median(ours), unit: "ms" },
-        {
-          name: "apps.kept",
-          value: ((await asker.heapBytes()) - emptyBytes) / 2 ** 20,
-          unit: "MB",
-          bound: atMost(5),
-          decides: true,
-        },
+        kept,
       ];
       if (kubectl !== null)
         figures.push(

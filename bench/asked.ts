@@ -39,7 +39,10 @@ export function parseBenchArgs(args: readonly string[]): BenchArgs {
     return { chosen: [benchmarkNamed("end-to-end")], pace, keptIn: null };
   }
   const named = values.only === undefined ? benchmarks : values.only.map(benchmarkNamed);
-  const chosen = named.filter(({ hasGuard }) => !values.guards || hasGuard === true);
-  const isKept = (values.only === undefined && !values.guards) || values.keep;
-  return { chosen, pace: { quick: values.quick }, keptIn: isKept ? "results.json" : null };
+  if (values.guards) {
+    const chosen = named.filter(({ guards }) => guards !== undefined);
+    return { chosen, pace: { quick: values.quick, guards: true }, keptIn: null };
+  }
+  const isKept = values.only === undefined || values.keep;
+  return { chosen: named, pace: { quick: values.quick }, keptIn: isKept ? "results.json" : null };
 }

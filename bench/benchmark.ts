@@ -2,8 +2,10 @@
 import type { Figure } from "./figure.ts";
 
 export interface BenchOptions {
-  /** For CI: fewer and shorter rounds of the same measurements. */
+  /** Fewer and shorter rounds of the same measurements. */
   readonly quick: boolean;
+  /** For CI: leaves out what only measures CPU or time. */
+  readonly guards?: true;
   /** Of the soak. */
   readonly minutes?: number;
   /** Of `end-to-end`: the folder for CPU profiles of the bot. */
@@ -12,8 +14,8 @@ export interface BenchOptions {
 
 export interface Benchmark {
   readonly name: string;
-  /** It has a figure that fails the run when it is over its bound. */
-  readonly hasGuard?: true;
+  /** The figures that CI holds to their bounds. Only counts and memory: they don't depend on how busy the machine is. */
+  readonly guards?: readonly string[];
   readonly summary: string;
   /** Each runs in a process of its own, and starts the processes it measures. */
   readonly load: () => Promise<(pace: BenchOptions) => Promise<readonly Figure[]>>;
@@ -22,13 +24,12 @@ export interface Benchmark {
 export const benchmarks: readonly Benchmark[] = [
   {
     name: "http-command",
-    hasGuard: true,
     summary: "signed /ops status in HTTP mode, open loop, against a bare Bolt app that only acknowledges",
     load: async () => (await import("./http-command.ts")).measure,
   },
   {
     name: "start-up",
-    hasGuard: true,
+    guards: ["start-up.idle-memory.against-released", "start-up.idle-memory.npm-start-against-released"],
     summary: "the shipped program's start and idle memory, against bare Bolt and release 886f920",
     load: async () => (await import("./start-up.ts")).measure,
   },
@@ -39,13 +40,13 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "diagnose",
-    hasGuard: true,
+    guards: ["diagnose.workload.ten-people.calls-against-one", "diagnose.cluster.ten-people.calls-against-one"],
     summary: "diagnose with 5,000 pods on 500 nodes against kubectl listing the same; ten who ask at once against one",
     load: async () => (await import("./diagnose.ts")).measure,
   },
   {
     name: "apps",
-    hasGuard: true,
+    guards: ["apps.kept"],
     summary: "apps with 2,000 Argo CD applications against kubectl get applications; the memory that is kept",
     load: async () => (await import("./apps.ts")).measure,
   },
@@ -61,7 +62,6 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "operators",
-    hasGuard: true,
     summary: "get resource with 1,000 resources of 50 operators against the bare NATS queries, and against a tenth",
     load: async () => (await import("./operators.ts")).measure,
   },
@@ -72,7 +72,7 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "ten-clusters",
-    hasGuard: true,
+    guards: ["ten-clusters.memory.against-informer"],
     summary: "ten clusters of 5,000 pods: memory and time to a warm start against informers and kubectl",
     load: async () => (await import("./ten-clusters.ts")).measure,
   },
@@ -83,13 +83,13 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "manifest-size",
-    hasGuard: true,
+    guards: ["manifest-size.memory.against"],
     summary: "a manifest of 1, 10 and 100 times an ordinary file: read and planned, CPU and memory for each file",
     load: async () => (await import("./manifest-size.ts")).measure,
   },
   {
     name: "limits",
-    hasGuard: true,
+    guards: ["limits.peak-memory"],
     summary: "inputs at and past their limits, to the built program with a capped heap: memory and the longest hold",
     load: async () => (await import("./limits.ts")).measure,
   },
@@ -100,31 +100,33 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "runbook",
-    hasGuard: true,
     summary: "CPU of a runbook of 500 steps, planning included, against the same steps typed one by one",
     load: async () => (await import("./runbook.ts")).measure,
   },
   {
     name: "schedules",
-    hasGuard: true,
     summary: "start, idle CPU and a command with 10,000 schedules of which none is due, against none",
     load: async () => (await import("./schedules.ts")).measure,
   },
   {
     name: "watches",
-    hasGuard: true,
     summary: "CPU of an idle bot and of a changed pod with 200 watches on 5,000 pods, against none and against a tenth",
     load: async () => (await import("./watches.ts")).measure,
   },
   {
     name: "incidents",
-    hasGuard: true,
     summary: "CPU of status and of a vote with fifty closed and ten open incidents, against none",
     load: async () => (await import("./incidents.ts")).measure,
   },
   {
     name: "watch-noise",
-    hasGuard: true,
+    guards: [
+      "watch-noise.bad-day.warnings",
+      "watch-noise.bad-day.messages",
+      "watch-noise.bad-day.causes-named",
+      "watch-noise.bad-day.left-red",
+      "watch-noise.healthy-day.messages",
+    ],
     summary: "messages about problems on a bad day with twelve causes, and on a healthy day with fifty releases",
     load: async () => (await import("./watch-noise.ts")).measure,
   },
@@ -135,7 +137,7 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "long-record",
-    hasGuard: true,
+    guards: ["long-record.memory.against"],
     summary: "process start and memory with 200,000 records in the audit log, against 10,000",
     load: async () => (await import("./long-record.ts")).measure,
   },
@@ -146,7 +148,6 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "end-to-end",
-    hasGuard: true,
     summary: "request, two votes, execution, verified, on PostgreSQL: against release 886f920, and two replicas",
     load: async () => (await import("./end-to-end.ts")).measure,
   },

@@ -28,7 +28,7 @@ const around = [
 const ofWorkload = ["deployments", "pods", "replicasets"];
 const ofCluster = ["deployments", "statefulsets", "daemonsets", "pods"];
 
-export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
+export async function measure({ quick, guards }: BenchOptions): Promise<readonly Figure[]> {
   return inTemporaryDirectory(async (directory) => {
     const kubeconfig = join(directory, "kubeconfig");
     const count = quick ? teams.quick : teams.all;
@@ -53,7 +53,13 @@ export async function measure({ quick }: BenchOptions): Promise<readonly Figure[
       const figures: Figure[] = [];
       for (const { name, workload, lists } of questions) {
         const listing = listingWith({ kubeconfig, cache: join(directory, "kubectl-cache") }, lists);
-        figures.push(...(await figuresOf({ name, workload, listing, rounds: quick ? 2 : 9 }, bot, server)));
+        const [of, ask, rounds] = [`diagnose.${name}`, requesterOfCase(workload, bot, server), quick ? 2 : 9];
+        const { counts, times } = await tenAgainstOne(of, ask, {
+          rounds,
+          warmUp: guards ? 1 : Math.min(rounds + 1, 6),
+        });
+        figures.push(...counts);
+        if (!guards) figures.push(...times, ...(await againstKubectl(of, ask, { listing, rounds })));
       }
       return figures;
     } finally {
@@ -76,9 +82,7 @@ function listingWith(
   };
 }
 
-interface Question {
-  readonly name: string;
-  readonly workload: string | null;
+interface Comparison {
   readonly listing: (() => Promise<number>) | null;
   readonly rounds: number;
 }
@@ -98,19 +102,17 @@ function requesterOfCase(workload: string | null, bot: Part, server: Part): Ask 
   };
 }
 
-async function figuresOf({ name, workload, listing, rounds }: Question, bot: Part, server: Part) {
-  const ask = requesterOfCase(workload, bot, server);
-  const of = `diagnose.${name}`;
-  return [...(await tenAgainstOne(of, ask, rounds)), ...(await againstKubectl(of, ask, { listing, rounds }))];
-}
-
 /** The ten asked something else in the last half minute, as in an incident; who did not is reviewed first. */
-async function tenAgainstOne(of: string, ask: Ask, rounds: number): Promise<readonly Figure[]> {
+async function tenAgainstOne(
+  of: string,
+  ask: Ask,
+  { rounds, warmUp }: { readonly rounds: number; readonly warmUp: number },
+) {
   const one: Counted[] = [];
   const ten: Counted[] = [];
   const first = await ask(people.map((who) => `${of}-${who}`));
-  // Code is compiled.
-  for (let round = 0; round < Math.min(rounds + 1, 6); round += 1) await ask(people);
+  // The ten are reviewed, and code is compiled.
+  for (let round = 0; round < warmUp; round += 1) await ask(people);
   for (let round = 0; round < rounds; round += 1) {
     one.push(await ask(people.slice(0, 1)));
     ten.push(await ask(people));
@@ -124,20 +126,19 @@ async function tenAgainstOne(of: string, ask: Ask, rounds: number): Promise<read
     bound: atMost(3),
   });
   const calls = median(one.map((each) => each.calls));
-  return [
+  const counts: readonly Figure[] = [
     { name: `${of}.calls`, value: calls, unit: "calls" },
     { name: `${of}.ten-people.calls-against-one`, ...against("calls"), decides: true },
-    { name: `${of}.ten-people.cpu-against-one`, ...against("cpuMs") },
     { name: `${of}.ten-newcomers.calls-against-one`, value: first.calls / calls, unit: "ratio" },
+  ];
+  const times: readonly Figure[] = [
+    { name: `${of}.ten-people.cpu-against-one`, ...against("cpuMs") },
     { name: `${of}.ten-people.held`, value: median(ten.map(({ heldMs }) => heldMs)), unit: "ms", bound: atMost(50) },
   ];
+  return { counts, times };
 }
 
-async function againstKubectl(
-  of: string,
-  ask: Ask,
-  { listing, rounds }: Pick<Question, "listing" | "rounds">,
-): Promise<readonly Figure[]> {
+async function againstKubectl(of: string, ask: Ask, { listing, rounds }: Comparison): Promise<readonly Figure[]> {
   const ours: Counted[] = [];
   const theirs: number[] = [];
   for (let round = 0; round < rounds; round += 1) {

@@ -14,8 +14,6 @@ import { formatWork, type Work } from "./support/work.ts";
 import { inTemporaryDirectory, withTeardown } from "./temporary.ts";
 
 const release = "886f920";
-/** The most CPU of bot and database for a change, against the release, with which CI passes. */
-const guard = 0.95;
 
 export interface Shape {
   /** So many changes are under way at once, each with three people of its own. */
@@ -76,9 +74,8 @@ function compared(ourSetting: Setting, theirSetting: Setting) {
       { name: "end-to-end.one.peak-memory", value: peakMb(one), unit: "MB", bound: atMost(400) },
       ...costFigures("release", theirs),
       { name: "end-to-end.release.peak-memory", value: peakMb(other), unit: "MB" },
-      { name: "end-to-end.cpu-against-release", value: cpu, unit: "ratio", bound: atMost(0.5) },
+      { name: "end-to-end.cpu-against-release", value: cpu, unit: "ratio", bound: atMost(0.5), decides: true },
       { name: "end-to-end.changes-against-release", value: rate, unit: "ratio", bound: atLeast(2) },
-      { name: "end-to-end.guard", value: cpu, unit: "ratio", bound: atMost(guard), decides: true },
     ];
     return { figures, cpuMs: median(ours.map(({ cpuMs }) => cpuMs)) };
   });

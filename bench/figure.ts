@@ -10,7 +10,7 @@ export interface Figure {
   readonly value: number;
   readonly unit: string;
   readonly bound?: Bound;
-  /** Missing the bound fails the run. CPU ratios do; times, on a machine that others use too, are only reported. */
+  /** Missing the bound fails the run. With `--guards`, only the `guards` of the benchmark do. */
   readonly decides?: boolean;
 }
 

@@ -26,7 +26,7 @@ const groups: Readonly<Record<string, Inputs>> = {
 /** Far from the limit of memory, and so left out of `--quick`. */
 const onlyHolds = ["systems"];
 
-export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
+export async function measure({ quick, guards }: BenchOptions): Promise<readonly Figure[]> {
   const program = await builtProgram();
   const around = await startServices();
   const figures: Figure[] = [];
@@ -41,11 +41,12 @@ export async function measure({ quick }: BenchOptions): Promise<readonly Figure[
     await around.stop();
   }
   const worst = (unit: string) => Math.max(...figures.filter((one) => one.unit === unit).map(({ value }) => value));
-  return [
+  const all: readonly Figure[] = [
     ...figures,
     { name: "limits.peak-memory", value: worst("Mi"), unit: "Mi", bound: atMost(maxMemoryMi), decides: true },
     { name: "limits.longest-hold", value: worst("ms"), unit: "ms", bound: atMost(maxHoldMs) },
   ];
+  return guards ? all.filter(({ unit }) => unit === "Mi") : all;
 }
 
 async function measureGroup(

@@ -7,7 +7,7 @@ export interface Machine {
   readonly cpu: string;
   readonly cores: number;
   readonly memoryGiB: number;
-  /** Load average of the last minute: with more than the cores, times say little and CPU ratios still do. */
+  /** Load average of the last minute: with more than the cores, times say little and CPU ratios vary. */
   readonly load: number;
 }
 

@@ -44,18 +44,23 @@ spec:
   return objects.join("---\n");
 }
 
-export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
+export async function measure({ quick, guards }: BenchOptions): Promise<readonly Figure[]> {
+  const texts = new Map(
+    sizes.map((size) => [size, Array.from({ length: size }, (_, index) => ordinary(index)).join("---\n")]),
+  );
+  if (guards) {
+    // The parser's code is compiled first, or it would count as memory.
+    for (const text of texts.values()) read(text);
+    return [memoryOf(texts)];
+  }
   const bench = await openVerbHarness();
   try {
-    const texts = new Map(
-      sizes.map((size) => [size, Array.from({ length: size }, (_, index) => ordinary(index)).join("---\n")]),
-    );
     const took = { read: times(), plan: times() };
     for (let round = 0; round < (quick ? 3 : 7); round += 1)
       for (const size of sizes) {
         const text = texts.get(size) ?? "";
-        took.read[size].push((await temporaryChanges(async () => read(text))) / size);
-        took.plan[size].push((await temporaryChanges(async () => plan(bench, text))) / size);
+        took.read[size].push((await cpuMs(async () => read(text))) / size);
+        took.plan[size].push((await cpuMs(async () => plan(bench, text))) / size);
       }
     return [...figuresOf("read", took.read), ...figuresOf("plan", took.plan), memoryOf(texts)];
   } finally {
@@ -66,7 +71,7 @@ export async function measure({ quick }: BenchOptions): Promise<readonly Figure[
 const times = () => ({ 1: [] as number[], 10: [] as number[], 100: [] as number[] });
 
 /** Of the processor, in ms: others use the machine too. */
-async function temporaryChanges(work: () => Promise<void>): Promise<number> {
+async function cpuMs(work: () => Promise<void>): Promise<number> {
   const before = process.cpuUsage();
   await work();
   const { user, system } = process.cpuUsage(before);

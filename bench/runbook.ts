@@ -47,13 +47,12 @@ export async function measure({ quick }: BenchOptions): Promise<readonly Figure[
         { name: `runbook.${size}.size`, value: steps, unit: "steps" },
         { name: `runbook.${size}.run`, value: run, unit: "ms/step" },
         { name: `runbook.${size}.typed`, value: typed, unit: "ms/step" },
-        { name: `runbook.${size}.against-typed`, value: ratio, unit: "ratio", bound: atMost(2) },
+        { name: `runbook.${size}.against-typed`, value: ratio, unit: "ratio", bound: atMost(2), decides: true },
       ]),
       { name: "runbook.step.statements", value: large.statements, unit: "statements/step", bound: atMost(70) },
       { name: "runbook.step.cluster-calls", value: large.clusterCalls, unit: "calls/step", bound: atMost(15) },
       { name: "runbook.step-against-a-tenth", value: large.run / small.run, unit: "ratio", bound: atMost(1.5) },
       { name: "runbook.longest-audit-entry", value: Math.max(...bytes) / 1_000, unit: "kB" },
-      { name: "runbook.guard", value: large.ratio, unit: "ratio", bound: atMost(4), decides: true },
     ];
   } finally {
     for (const end of ends) await end();

@@ -58,7 +58,6 @@ export async function measure({ quick }: BenchOptions): Promise<readonly Figure[
     ...figuresOf("start", "ms", rounds.start),
     ...figuresOf("idle", "ms/s", rounds.idle),
     ...figuresOf("command", "ms", rounds.command),
-    { name: "schedules.guard", value: ratioTo(0, rounds.command), unit: "ratio", bound: atMost(3), decides: true },
     ...(quick ? [] : await inTemporaryDirectory(looks)),
   ];
 }
@@ -69,7 +68,13 @@ const ratioTo = (at: number, rounds: readonly Round[]) => medianRatio(column(2, 
 function figuresOf(what: string, unit: string, rounds: readonly Round[]): readonly Figure[] {
   return [
     { name: `schedules.${what}.cpu`, value: median(column(2, rounds)), unit },
-    { name: `schedules.${what}.against-none`, value: ratioTo(0, rounds), unit: "ratio", bound: atMost(1.25) },
+    {
+      name: `schedules.${what}.against-none`,
+      value: ratioTo(0, rounds),
+      unit: "ratio",
+      bound: atMost(1.25),
+      decides: true,
+    },
     { name: `schedules.${what}.against-a-tenth`, value: ratioTo(1, rounds), unit: "ratio", bound: atMost(1.25) },
   ];
 }
@@ -113,21 +118,20 @@ async function looksOn(on: string, store: Store): Promise<readonly Figure[]> {
   for (const size of sizes) {
     await fill(store, size);
     for (const [what, query] of Object.entries(queries))
-      figures.push({ name: `schedules.${on}.${what}.${size}`, value: await fastestMs(query), unit: "ms" });
+      figures.push({ name: `schedules.${on}.${what}.${size}`, value: await medianMs(query), unit: "ms" });
   }
   await store.close();
   return figures;
 }
 
-/** On a busy machine the others measure the wait for a core. */
-async function fastestMs(work: () => Promise<void>): Promise<number> {
+async function medianMs(work: () => Promise<void>): Promise<number> {
   const took: number[] = [];
   while (took.length < 500) {
     const began = performance.now();
     await work();
     took.push(performance.now() - began);
   }
-  return Math.min(...took);
+  return median(took);
 }
 
 async function fill(store: Store, size: number): Promise<void> {

@@ -18,8 +18,10 @@ const release = "886f920";
 
 type Starts = Readonly<Record<"bolt" | "countersign" | "uncached" | "released" | "npm", () => Promise<Started>>>;
 
-export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
-  const [compiledIn, program] = [await compileBench(), await builtProgram()];
+export async function measure({ quick, guards }: BenchOptions): Promise<readonly Figure[]> {
+  const program = await builtProgram();
+  // Only bare Bolt runs from there, and only times are compared with it.
+  const ofBolt = guards ? {} : { compiledIn: await compileBench() };
   const cleanUps: (() => unknown)[] = [];
   const released = programOf({ after: (cleanUp) => void cleanUps.push(cleanUp) }, releaseIn(release));
   // A world for each: a release refuses a store that a later one has migrated.
@@ -27,7 +29,7 @@ export async function measure({ quick }: BenchOptions): Promise<readonly Figure[
   const [world, oldWorld] = worlds.map(({ ready }) => ready) as unknown as readonly [WorldFacts, WorldFacts];
   const start = [process.execPath, program, "start"];
   const starts: Starts = {
-    bolt: () => answered(world, startPart("bare-bolt.ts", { detail: world, compiledIn })),
+    bolt: () => answered(world, startPart("bare-bolt.ts", { detail: world, ...ofBolt })),
     countersign: () => answered(world, startProgram(world, start)),
     uncached: () => answered(world, startProgram(world, start, { NODE_DISABLE_COMPILE_CACHE: "1" })),
     released: () => answered(oldWorld, startProgram(oldWorld, [process.execPath, released, "start"])),
@@ -35,7 +37,10 @@ export async function measure({ quick }: BenchOptions): Promise<readonly Figure[
       answered(world, startProgram(world, ["npm", "--prefix", join(import.meta.dirname, ".."), "start", "--"])),
   };
   try {
-    return [...(await firstAcks(starts, quick ? 3 : 10)), ...(await idleMemory(starts, quick ? 1 : 3))];
+    // The first start reads everything from the disk, makes the store, and fills the compile cache.
+    for (const name of ["countersign", "released"] as const) await (await starts[name]()).stop();
+    const times = guards ? [] : await firstAcks(starts, quick ? 3 : 10);
+    return [...times, ...(await idleMemory(starts, quick ? 1 : 3))];
   } finally {
     await Promise.all([...worlds.map((one) => one.stop()), ...cleanUps.map((cleanUp) => cleanUp())]);
   }
@@ -64,8 +69,8 @@ async function firstAcks(starts: Starts, rounds: number): Promise<readonly Figur
     released: [],
   });
   const [ms, cpu] = [lists(), lists()];
-  // The first start reads everything from the disk, makes the store, and fills the compile cache.
-  for (const name of ["bolt", "countersign", "released"] as const) await (await starts[name]()).stop();
+  // Its first start reads it from the disk.
+  await (await starts.bolt()).stop();
   for (let round = 0; round < rounds; round += 1)
     for (const name of names) {
       const startedAt = performance.now();
@@ -84,7 +89,7 @@ async function firstAcks(starts: Starts, rounds: number): Promise<readonly Figur
     { ...ratio("first-ack.against-bolt", ms.countersign, ms.bolt), bound: atMost(2) },
     ratio("first-ack.uncached-against-bolt", ms.uncached, ms.bolt),
     ratio("first-ack.released-against-bolt", ms.released, ms.bolt),
-    { ...ratio("cpu.against-released", cpu.countersign, cpu.released), bound: atMost(1.5), decides: true },
+    { ...ratio("cpu.against-released", cpu.countersign, cpu.released), bound: atMost(1.3), decides: true },
   ];
 }
 

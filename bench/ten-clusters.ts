@@ -10,38 +10,45 @@ import { inTemporaryDirectory } from "./temporary.ts";
 const shape = { namespaces: 20, workloads: 10, podsPerWorkload: 25 };
 const podsPerCluster = shape.namespaces * shape.workloads * shape.podsPerWorkload;
 
-export async function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
-  const count = quick ? 3 : 10;
+export async function measure(pace: BenchOptions): Promise<readonly Figure[]> {
+  const count = pace.quick ? 3 : 10;
   return inTemporaryDirectory(async (directory) => {
     const files = Array.from({ length: count }, (_, index) => join(directory, `kubeconfig-${index}`));
     const servers: Part[] = [];
     try {
       for (const [index, kubeconfig] of files.entries())
         servers.push(await startPart("kube-server.ts", { detail: { ...shape, seed: `cluster-${index}`, kubeconfig } }));
-      return await against(directory, files);
+      return await against(directory, files, pace);
     } finally {
       for (const server of servers) await server.stop();
     }
   });
 }
 
-async function against(directory: string, files: readonly string[]): Promise<readonly Figure[]> {
+async function against(
+  directory: string,
+  files: readonly string[],
+  { guards }: BenchOptions,
+): Promise<readonly Figure[]> {
   const [kubeconfig = "", ...rest] = files;
   const more = Object.fromEntries(rest.map((file, index) => [`production-${index + 1}`, file]));
   const detail: CacheDetail = { directory, kubeconfig, more };
   const pods = files.length * podsPerCluster;
   // The servers make their answers at the first asking: that is nobody's time.
-  await filled("our-cache.ts", detail, pods);
-  await filled("informer.ts", detail, pods);
+  if (!guards) for (const file of ["our-cache.ts", "informer.ts"]) await filled(file, detail, pods);
   const ours = await filled("our-cache.ts", detail, pods);
   const theirs = await filled("informer.ts", detail, pods);
   const perTenThousand = (bytes: number): number => bytes / 1_000_000 / (pods / 10_000);
-  const kubectl = await asked(directory, files);
-  return [
+  const memory: readonly Figure[] = [
     { name: "ten-clusters.pods", value: pods, unit: "pods" },
     { name: "ten-clusters.memory.countersign", value: perTenThousand(ours.bytes), unit: "MB/10000 pods" },
     { name: "ten-clusters.memory.informer", value: perTenThousand(theirs.bytes), unit: "MB/10000 pods" },
     { name: "ten-clusters.memory.against-informer", value: ours.bytes / theirs.bytes, unit: "ratio", ...sixth },
+  ];
+  if (guards) return memory;
+  const kubectl = await asked(directory, files);
+  return [
+    ...memory,
     { name: "ten-clusters.warm.countersign", value: ours.warmMs, unit: "ms" },
     { name: "ten-clusters.warm.informer", value: theirs.warmMs, unit: "ms" },
     { name: "ten-clusters.warm.against-informer", value: ours.warmMs / theirs.warmMs, unit: "ratio" },

@@ -55,11 +55,7 @@ export function measure({ quick }: BenchOptions): Promise<readonly Figure[]> {
       for (let round = 0; round < (quick ? 1 : 3); round += 1)
         rounds.change.push(await cpuMsEach(bots, 5 * changesPerSecond, () => changePods(clusters, 5)));
       await untilPosted(worlds);
-      return [
-        ...figuresOf("idle", "ms/s", rounds.idle),
-        ...figuresOf("change", "ms", rounds.change),
-        { name: "watches.guard", value: ratioTo(1, rounds.idle), unit: "ratio", bound: atMost(5), decides: true },
-      ];
+      return [...figuresOf("idle", "ms/s", rounds.idle), ...figuresOf("change", "ms", rounds.change)];
     } finally {
       for (const part of parts) await part.stop();
     }
@@ -86,7 +82,7 @@ const ratioTo = (at: number, rounds: readonly Round[]) => medianRatio(column(0, 
 function figuresOf(what: string, unit: string, rounds: readonly Round[]): readonly Figure[] {
   return [
     { name: `watches.${what}.cpu`, value: median(column(0, rounds)), unit },
-    { name: `watches.${what}.against-none`, value: ratioTo(1, rounds), unit: "ratio", bound: atMost(2) },
+    { name: `watches.${what}.against-none`, value: ratioTo(1, rounds), unit: "ratio", bound: atMost(2), decides: true },
     { name: `watches.${what}.against-a-tenth`, value: ratioTo(2, rounds), unit: "ratio" },
   ];
 }
