@@ -1,5 +1,6 @@
 // Benchmarks `diagnose` on a workload and a cluster against kubectl, and ten concurrent users against one.
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { BenchOptions } from "./benchmark.ts";
 import { atLeast, atMost, type Figure } from "./figure.ts";
 import { findKubectl, timeKubectl } from "./kubectl.ts";
@@ -34,6 +35,8 @@ export async function measure({ quick, guards }: BenchOptions): Promise<readonly
     const count = quick ? teams.quick : teams.all;
     const server = await startPart("big-cluster.ts", { detail: { kubeconfig, teams: count } });
     const bot = await startPart("diagnose.ts", { detail: { kubeconfig } });
+    // On a busy machine a question outlasts the second for which reads are shared. So CI counts on a clock that stands still.
+    const pass = (ms: number) => (guards ? bot.ask("step", ms) : sleep(ms));
     const failing = `team-${String(count - 1).padStart(2, "0")}`;
     const inTeam = around.map((kind) => ["get", kind, "-n", failing]);
     const label = ["-l", "app.kubernetes.io/name=checkout"];
@@ -53,7 +56,7 @@ export async function measure({ quick, guards }: BenchOptions): Promise<readonly
       const figures: Figure[] = [];
       for (const { name, workload, lists } of questions) {
         const listing = listingWith({ kubeconfig, cache: join(directory, "kubectl-cache") }, lists);
-        const [of, ask, rounds] = [`diagnose.${name}`, requesterOfCase(workload, bot, server), quick ? 2 : 9];
+        const [of, ask, rounds] = [`diagnose.${name}`, requesterOfCase(workload, { bot, server, pass }), quick ? 2 : 9];
         const { counts, times } = await tenAgainstOne(of, ask, {
           rounds,
           warmUp: guards ? 1 : Math.min(rounds + 1, 6),
@@ -90,9 +93,16 @@ interface Comparison {
 type Counted = DiagnoseResult & { readonly calls: number };
 type Ask = (who: readonly string[]) => Promise<Counted>;
 
-function requesterOfCase(workload: string | null, bot: Part, server: Part): Ask {
+interface Setting {
+  readonly bot: Part;
+  readonly server: Part;
+  /** Lets time pass for the bot. */
+  readonly pass: (ms: number) => Promise<unknown>;
+}
+
+function requesterOfCase(workload: string | null, { bot, server, pass }: Setting): Ask {
   return async (who) => {
-    await new Promise((resolve) => setTimeout(resolve, apartMs));
+    await pass(apartMs);
     await server.ask("calls");
     const asked: DiagnoseQuery = { workload, people: who };
     const answered = (await bot.ask("diagnose", asked)) as DiagnoseResult;

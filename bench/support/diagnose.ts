@@ -7,11 +7,11 @@ import { gatherShared } from "../../src/commands/diagnose/gather/shared-work.ts"
 import { asClusterName } from "../../src/core/ids.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
 import { byName, personNamed } from "../../test/support/scripted-adapter.ts";
 import { silent } from "./dispatch.ts";
 import { detailOf, servePart } from "./serve-part.ts";
+import { steppedClock } from "./stepped-clock.ts";
 
 export interface DiagnoseQuery {
   /** `NAMESPACE/NAME` of a deployment; null for the whole cluster. */
@@ -35,9 +35,10 @@ const name = asClusterName("production");
 await servePart(async () => {
   const { kubeconfig } = detailOf<{ readonly kubeconfig: string }>();
   const access = { kind: "kubeconfig", file: kubeconfig, context: "production" } as const;
+  const clock = steppedClock();
   const clusters = await openClusters({
     clusters: [{ name, access, environment: "production", isDefault: true, unstablePaths: [], impersonation: byName }],
-    clock: systemClock,
+    clock,
     random: randomBytes,
     log: silent,
     version: "bench",
@@ -56,17 +57,13 @@ await servePart(async () => {
       found[0] === undefined
         ? { kind: "cluster" as const, cluster: name }
         : { kind: "object" as const, object: found[0] };
-    const answer = await runDiagnosis(
-      { clusters: seen, clock: systemClock, systems: noSystems },
-      target,
-      "UTC",
-      gatherShared,
-    );
+    const answer = await runDiagnosis({ clusters: seen, clock, systems: noSystems }, target, "UTC", gatherShared);
     return isRefusal(answer) ? answer.message : render(answer.diagnosis, { cluster: name, isWhole: false }).summary;
   };
   return {
     facts: {},
     answers: {
+      step: (ms) => clock.step(Number(ms)),
       async diagnose(detail): Promise<DiagnoseResult> {
         const { workload, people } = detail as DiagnoseQuery;
         const holds = monitorEventLoopDelay({ resolution: 1 });
