@@ -89,7 +89,7 @@ export async function startChannel(t: TestContext, { limit = 10, shared = [] } =
     sends: () => sends,
     texts: (channelId = "C1") =>
       [...posted.values()].filter((one) => one.channelId === channelId).map(({ text }) => text),
-    known: () => notices.of(taskOf("C1", "problems")),
+    known: (topic = "problems") => notices.of(taskOf("C1", topic)),
     async see(observations, { channelId = "C1", topic = "problems", state = undefined } = {}) {
       await notices.apply(taskOf(channelId, topic), { observations, state }, () => true);
       await send();

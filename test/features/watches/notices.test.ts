@@ -155,6 +155,40 @@ test("a message says so when its watch ends, stays while that is paused, and is 
   assert.deepEqual(await channel.store.watchNotices.all(), []);
 });
 
+test("of releases that a later one has superseded, only the latest 2,000 are kept", async (t) => {
+  const channel = await startChannel(t);
+  const release = (subject: string, workload: string, revision = 0) =>
+    open(workload, { key: `${subject} ${revision}`, state: "over", endedAt: channel.now() + revision });
+  // Each is the last of its subject, of its objects, or of its cause. Without it, it could be posted again.
+  const last = [
+    release("Helm shop/web", "web"),
+    release("Helm shop/web", "worker", 1),
+    release("Deployment shop/db", "db"),
+  ];
+  await channel.see([...last, release("Deployment shop/web", "web", 1)], { topic: "releases" });
+  await channel.see([open("web", { key: "Deployment shop/web 0", state: "over" })]);
+  const stored = () => channel.store.watchNotices.all();
+  const first = (await stored()).find(({ key }) => key === "Deployment shop/web 1");
+  const kept = (await stored()).filter(({ id }) => id !== first.id).map(({ id }) => id);
+  await channel.store.transact(async (tx) => {
+    for (let revision = 2; revision <= 2_003; revision += 1) {
+      const key = `Deployment shop/web ${revision}`;
+      await tx.watchNotices.put({ ...first, id: `n-${revision}`, key, endedAt: first.endedAt + revision });
+    }
+  });
+  await channel.restart();
+  await channel.pass(9 * minuteMs);
+  assert.equal((await stored()).length, kept.length + 2_003, "they still count toward the channel's limit");
+  await channel.pass(2 * minuteMs);
+  const ids = (await stored()).map(({ id }) => id);
+  assert.deepEqual(
+    [first.id, "n-2", "n-3", "n-2003", ...kept].filter((id) => !ids.includes(id)),
+    [first.id, "n-2"],
+  );
+  assert.equal(ids.length, kept.length + 2_001);
+  assert.equal(channel.known("releases").notices.length, last.length + 2_001);
+});
+
 test("the end of a watch edits nothing in a channel that is shared outside", async (t) => {
   const shared = [];
   const channel = await startChannel(t, { shared, limit: 1 });

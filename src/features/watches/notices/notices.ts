@@ -15,7 +15,7 @@ import { type Draft, nextNotice, noticeId } from "./next.ts";
 import { candidatesFor, placeOf } from "./place.ts";
 import { digestMessage, movedMessage } from "./render.ts";
 import { putLiving, putNotice, putShared } from "./show.ts";
-import { isExpired, keptNotice } from "./upkeep.ts";
+import { keptNotice, noticesToRemove } from "./upkeep.ts";
 
 const upkeepEveryMs = 15_000;
 /** A mute is stored by the replica that got the command. This one needs it only to notice its end. */
@@ -113,7 +113,7 @@ export class Notices {
         .map(({ id, channelId }) => ({ id, channelId, next }));
       if (edits.length > 0) await this.#write(edits, (await this.#ask(null, edits)).audience);
       await this.#remove(
-        all.filter((one) => isExpired(one, now)),
+        noticesToRemove(all, now),
         [...this.#states.keys()].filter((id) => tasks.get(id) === undefined),
       );
     });

@@ -5,7 +5,7 @@ import { minuteMs } from "../../../core/time/duration.ts";
 import type { Audience } from "./audience.ts";
 import { type Draft, noticeId } from "./next.ts";
 
-const limitWindowMs = 10 * minuteMs;
+export const limitWindowMs = 10 * minuteMs;
 
 /** These may use two thirds of a channel's limit, so that a wave of releases does not push a problem into a digest. */
 const routineTopics: readonly WatchTopic[] = ["releases", "outside-changes"];

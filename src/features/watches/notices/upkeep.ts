@@ -1,17 +1,47 @@
 // Decides what time, incidents and mutes make of a notice, without a new observation.
 import { channelOf, type Incident, isOngoing } from "../../../core/records/incident.ts";
-import type { Notice } from "../../../core/records/watch.ts";
+import type { Notice, WatchTopic } from "../../../core/records/watch.ts";
 import { dayMs, hourMs, minuteMs } from "../../../core/time/duration.ts";
 import { type Draft, isMuted } from "./next.ts";
-import { incidentsAbout } from "./place.ts";
+import { incidentsAbout, limitWindowMs } from "./place.ts";
 
 /** Longer than the bot remembers changes, so that none of them is posted again. */
 const keptMs = 2 * dayMs;
 /** An edit notifies nobody. So what has come back and lasts is posted again, once, if its message is old. */
 const lasting = { forMs: 15 * minuteMs, messageAgeMs: hourMs };
+/** These make a new notice for each event, and need only the latest of an object to know what they have posted. */
+const eventTopics: readonly WatchTopic[] = ["releases", "outside-changes"];
+/** Of all channels together, at about 3 kB each. */
+const maxSuperseded = 2_000;
+/** Until so long after its end, a notice may count toward its channel's limit of messages. */
+const settledMs = limitWindowMs;
 
-export const isExpired = (notice: Notice, now: number): boolean =>
+/** What ended two days ago, and the oldest of the superseded notices if there are too many. */
+export function noticesToRemove(notices: readonly Notice[], now: number): readonly Notice[] {
+  const expired = notices.filter((one) => isExpired(one, now));
+  const superseded = supersededAmong(notices).filter((one) => endOf(one) < now - settledMs);
+  return superseded.length > maxSuperseded
+    ? [...new Set([...expired, ...superseded.sort(latestFirst).slice(maxSuperseded)])]
+    : expired;
+}
+
+const isExpired = (notice: Notice, now: number): boolean =>
   notice.endedAt !== null && now - notice.endedAt > keptMs && !isMuted(notice, now);
+
+/** The ended events that were followed by another of the same subject and objects. */
+function supersededAmong(notices: readonly Notice[]): readonly Notice[] {
+  const ended = notices.filter(({ topic, state }) => state !== "open" && eventTopics.includes(topic));
+  return [...Map.groupBy(ended, seriesOf).values()].flatMap((series) => series.sort(latestFirst).slice(1));
+}
+
+/** The key of an event starts with its subject's kind and name. The subject of a release may be its objects' owner. */
+const seriesOf = ({ task, state, key, about }: Notice): string =>
+  [task, state, ...key.split(" ", 2), ...about.map(({ kind, namespace, name }) => `${kind} ${namespace}/${name}`)].join(
+    " ",
+  );
+
+const endOf = ({ endedAt }: Notice): number => endedAt ?? 0;
+const latestFirst = (a: Notice, b: Notice): number => endOf(b) - endOf(a) || b.since - a.since;
 
 /** Returns null if nothing changes, and the notice itself if only its place must be chosen again. */
 export function keptNotice(notice: Notice, incidents: readonly Incident[], now: number): Draft | null {

@@ -73,7 +73,7 @@ export class Ledger {
     for (const one of earlier.filter(isOpen)) this.#releases.set(one.key, { ...one, state: "replaced" });
     const from = made.sync?.from || (earlier.at(-1)?.sync?.to ?? "");
     const sync = made.sync === null ? null : { ...made.sync, from };
-    // Equal in every channel, so that they share one message in an incident.
+    // Equal in every channel, so that they share one message in an incident. `noticesToRemove` reads the subject from it.
     const key = `${nameOf(subject)} ${sync?.id ?? ""} ${revision?.part.revision ?? ""} ${since}`;
     const author = await authorOf(this.#look, made);
     const release = { key, subject, namespace, since, author, sync, parts: [...left, ...own] };
