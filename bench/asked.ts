@@ -1,7 +1,16 @@
 // Parses the benchmark command line: which benchmarks run, in which mode, and where results are saved.
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { type Benchmark, type BenchOptions, benchmarkNamed, benchmarks, soak } from "./benchmark.ts";
+import {
+  type Benchmark,
+  type BenchOptions,
+  benchmarkNamed,
+  benchmarks,
+  soak,
+  soakMinutes,
+  soakSpeed,
+} from "./benchmark.ts";
+import { fillMinutes } from "./soak-figures.ts";
 
 export interface BenchArgs {
   readonly chosen: readonly Benchmark[];
@@ -9,9 +18,6 @@ export interface BenchArgs {
   /** The file in this folder, or null where a part was only looked at. */
   readonly keptIn: "results.json" | "soak.json" | null;
 }
-
-/** A shorter soak still compiles code and fills caches, so its figures are not saved. */
-const soakMinutes = 30;
 
 export function parseBenchArgs(args: readonly string[]): BenchArgs {
   const { values, positionals } = parseArgs({
@@ -24,14 +30,10 @@ export function parseBenchArgs(args: readonly string[]): BenchArgs {
       profile: { type: "string" },
       quick: { type: "boolean", default: false },
       soak: { type: "boolean", default: false },
+      speed: { type: "string" },
     },
   });
-  if (values.soak) {
-    const minutes = Number(positionals[0] ?? soakMinutes);
-    if (!Number.isSafeInteger(minutes) || minutes < 2)
-      throw new Error(`--soak takes whole minutes, two or more, not ${positionals[0]}: npm run bench -- --soak 5`);
-    return { chosen: [soak], pace: { quick: false, minutes }, keptIn: minutes < soakMinutes ? null : "soak.json" };
-  }
+  if (values.soak) return soakArgs(positionals[0], values);
   const [stray] = positionals;
   if (stray !== undefined) throw new Error(`there is nothing called ${stray}: for one benchmark, --only ${stray}`);
   if (values.profile !== undefined) {
@@ -45,4 +47,22 @@ export function parseBenchArgs(args: readonly string[]): BenchArgs {
   }
   const isKept = values.only === undefined || values.keep;
   return { chosen: named, pace: { quick: values.quick }, keptIn: isKept ? "results.json" : null };
+}
+
+/** The slope of a shorter soak is too uncertain to be saved, and snapshots add to the peak of memory. */
+function soakArgs(
+  length: string | undefined,
+  flags: { readonly speed?: string; readonly profile?: string },
+): BenchArgs {
+  const [minutes, speed] = [Number(length ?? soakMinutes), Number(flags.speed ?? soakSpeed)];
+  if (!Number.isSafeInteger(minutes) || minutes < fillMinutes + 2)
+    throw new Error(
+      `--soak takes whole minutes, ${fillMinutes + 2} or more, not ${length}: npm run bench -- --soak 15`,
+    );
+  if (!Number.isSafeInteger(speed) || speed < 1)
+    throw new Error(`--speed takes a whole number, 1 or more, not ${flags.speed}: npm run bench -- --soak --speed 2`);
+  const pace = { quick: false, minutes, speed };
+  if (flags.profile !== undefined)
+    return { chosen: [soak], pace: { ...pace, profile: resolve(flags.profile) }, keptIn: null };
+  return { chosen: [soak], pace, keptIn: minutes < soakMinutes ? null : "soak.json" };
 }

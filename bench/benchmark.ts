@@ -6,9 +6,11 @@ export interface BenchOptions {
   readonly quick: boolean;
   /** For CI: leaves out what only measures CPU or time. */
   readonly guards?: true;
-  /** Of the soak. */
+  /** Of the soak: its length on the bot's clock. */
   readonly minutes?: number;
-  /** Of `end-to-end`: the folder for CPU profiles of the bot. */
+  /** Of the soak: how many times as fast the bot's clock runs. */
+  readonly speed?: number;
+  /** The folder for CPU profiles of the bot in `end-to-end`, and for its heap snapshots in the soak. */
   readonly profile?: string;
 }
 
@@ -153,7 +155,10 @@ export const benchmarks: readonly Benchmark[] = [
   },
 ];
 
-/** Takes half an hour: only when it is asked for. */
+export const soakMinutes = 26;
+export const soakSpeed = 3;
+
+/** Takes some twelve minutes: only when it is asked for. */
 export const soak: Benchmark = {
   name: "soak",
   summary:

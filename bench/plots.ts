@@ -128,7 +128,7 @@ const planned: readonly Planned[] = [
       value("soak.heap-growth");
       const heap = figures.filter(({ name }) => /^soak[.]minute-\d+[.]heap$/.test(name)).map((one) => one.value);
       return {
-        title: "Alive after collection, at fifty commands a second",
+        title: "Alive after collection, without code, at fifty commands a second",
         unit: "MB",
         kind: "line",
         categories: heap.map((_, index) => `${index + 1} min`),

@@ -13,12 +13,12 @@ const started = machine();
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const { figures, failures } = await runAll(chosen, pace, { run: runInProcess, print });
 const folder = join(import.meta.dirname, "results");
-if (keptIn === null) writePlots(folder, figures);
-else {
-  const names = chosen.map(({ name }) => name);
+if (keptIn !== null) {
+  // A benchmark that broke off keeps its saved figures.
+  const names = chosen.map(({ name }) => name).filter((name) => figures.some((one) => one.name.startsWith(`${name}.`)));
   const run = { ...pace, machine: { ...started, loadAtEnd: machine().load } };
   writePlots(folder, saveResults(join(import.meta.dirname, keptIn), names, run, figures).figures);
-}
+} else if (pace.guards !== true) writePlots(folder, figures);
 for (const line of failures) process.stderr.write(`FAILED ${line}\n`);
 process.exitCode = failures.length === 0 ? 0 : 1;
 

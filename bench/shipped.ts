@@ -51,8 +51,7 @@ const rate = /\b(post|update|file): ?\{ ?perSecond: ?[\d.]+, ?burst: ?\d+ ?\}/g;
 
 /** No setting lifts Slack's rates, so a copy of the program gets other numbers in their place. Returns its command line. */
 export function withoutSlackRates(cli: string, copy: string): string {
-  for (const part of ["dist", "package.json"])
-    cpSync(join(cli, "../../..", part), join(copy, part), { recursive: true });
+  const copied = copyProgram(cli, copy);
   let found = 0;
   for (const file of globSync(join(copy, "dist/src/*.js"))) {
     const text = readFileSync(file, "utf8");
@@ -62,5 +61,12 @@ export function withoutSlackRates(cli: string, copy: string): string {
   }
   if (found < 3)
     throw new Error(`${cli} has ${found} of the outbox's three rates in the form that bench/shipped.ts knows`);
+  return copied;
+}
+
+/** Returns the command line of the copy. */
+export function copyProgram(cli: string, copy: string): string {
+  for (const part of ["dist", "package.json"])
+    cpSync(join(cli, "../../..", part), join(copy, part), { recursive: true });
   return join(copy, "dist", "src", "cli.js");
 }

@@ -8,8 +8,13 @@ export interface SignedCommand {
   readonly headers: Readonly<Record<string, string>>;
 }
 
+interface Signer extends WorldFacts {
+  /** The bot's time, where that is not the system's. */
+  readonly now?: () => number;
+}
+
 /** The `index` chooses who asks; the trigger is new each time, so that no request is a repetition. */
-export function signedCommand(world: WorldFacts, text: string, index: number): SignedCommand {
+export function signedCommand(world: Signer, text: string, index: number): SignedCommand {
   const userId = world.users[index % world.users.length] ?? "";
   const fields = {
     token: "bench-verification-token",
@@ -27,7 +32,7 @@ export function signedCommand(world: WorldFacts, text: string, index: number): S
     trigger_id: `${index}.${randomBytes(8).toString("hex")}`,
   };
   const body = new URLSearchParams(fields).toString();
-  const timestamp = String(Math.floor(Date.now() / 1000));
+  const timestamp = String(Math.floor((world.now ?? Date.now)() / 1000));
   return {
     body,
     headers: {

@@ -1,30 +1,34 @@
-// Sends the built program fifty commands a second, with changes and watched releases among them, and records its
-// memory and open handles each minute. CI does not run it.
-import { readFile, rm } from "node:fs/promises";
+// Sends the built program fifty commands a second, with changes and watched releases among them, on a fast clock and with
+// small caches. It records the memory and the open handles each minute. CI does not run it.
+import { mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { request } from "undici";
 import { until } from "../test/cluster/until.ts";
-import type { BenchOptions } from "./benchmark.ts";
+import type { Teardown } from "../test/support/test-env.ts";
+import { type BenchOptions, soakMinutes, soakSpeed } from "./benchmark.ts";
 import { builtProgram } from "./compile.ts";
 import { atMost, type Figure } from "./figure.ts";
-import { openLoop } from "./open-loop.ts";
 import { type Shipped, startShipped } from "./shipped.ts";
 import { signedCommand } from "./signed-command.ts";
-import { median, percentile, slope } from "./statistics.ts";
+import { withSmallCaches } from "./soak-caches.ts";
+import { fillMinutes, type Sample, soakFigures } from "./soak-figures.ts";
 import type { Round } from "./support/change-load.ts";
 import type { SoakFacts } from "./support/soak-world.ts";
 import { type Part, startPart } from "./support/start-part.ts";
-import { totalOf } from "./support/work.ts";
 import { inTemporaryDirectory, withTeardown } from "./temporary.ts";
 
+// Every minute and second here is the bot's.
 const perSecond = 50;
+const senders = 3;
+/** The fast clock shortens Slack's three seconds, and a busy machine then misses a few. */
+const maxLateShare = 0.001;
 /** Of each minute. Slack's rates apply, and allow not many more. */
-const changes: Round = { lanes: 2, changesPerLane: 2, voteAfterMs: 3_000 };
+const changes: Round = { lanes: 2, changesPerLane: 2 };
+const voteAfterMs = 3_000;
 const releasesPerMinute = 6;
-/** After a minute's commands, until connections that are only kept open for the next have ended. */
+/** After a minute's commands, until their answers have gone out. */
 const quietMs = 8_000;
-/** Of the whole time, so much is the end that counts: before that, caches fill and code is compiled. */
-const counted = 2 / 3;
 
 /** Looking around, planning, and asking for what then waits. */
 const texts = [
@@ -44,43 +48,48 @@ const texts = [
 ] as const;
 const asksEvery = 500;
 
-interface Sample {
-  readonly heapBytes: number;
-  readonly residentBytes: number;
-  /** The program's share of it: code that has become hot goes on being compiled for longer than half an hour. */
-  readonly codeBytes: number;
-  /** Sockets, timers and whatever else keeps a process alive. */
-  readonly kinds: Readonly<Record<string, number>>;
+interface Soak {
+  readonly world: Part;
+  readonly bot: Shipped;
+  readonly facts: SoakFacts & { readonly now: () => number };
+  readonly sampleFile: string;
+  /** The bot's clock and timers run so many times as fast as the system's. */
+  readonly speed: number;
 }
 
-export function measure({ minutes = 30 }: BenchOptions): Promise<readonly Figure[]> {
+export function measure({
+  minutes = soakMinutes,
+  speed = soakSpeed,
+  profile,
+}: BenchOptions): Promise<readonly Figure[]> {
   return inTemporaryDirectory((directory) =>
     withTeardown(async (t) => {
-      const cli = await builtProgram();
-      const world = await startPart("soak-world.ts", { detail: { directory, lanes: changes.lanes } });
-      t.after(world.stop);
-      const facts = world.ready as unknown as SoakFacts;
-      const sampleFile = join(directory, "sample.json");
-      const bot = await startShipped(cli, facts.configFile, {
-        SLACK_API_URL: facts.apiUrl,
-        SLACK_BOT_TOKEN: facts.botToken,
-        SLACK_SIGNING_SECRET: facts.signingSecret,
-        NODE_OPTIONS: `--expose-gc --import ${new URL("support/soak-probe.mjs", import.meta.url).href}`,
-        SOAK_SAMPLE: sampleFile,
-      });
-      t.after(bot.stop);
+      const soak = await start(t, directory, speed);
+      const { world, bot } = soak;
+      let late = 0;
       const samples: Sample[] = [];
-      const latencies: number[] = [];
-      for (let minute = 0; minute < minutes; minute += 1) {
-        const [answered] = await Promise.all([oneMinute(facts, minute), world.ask("play", changes), release(world)]);
-        latencies.push(...answered);
-        await sleep(quietMs);
-        samples.push(await sampleOf(bot, sampleFile));
+      if (profile !== undefined) await mkdir(profile, { recursive: true });
+      for (let minute = 1; minute <= minutes; minute += 1) {
+        const round: Round = { ...changes, voteAfterMs: voteAfterMs / speed };
+        // Before the commands: a form must open within three seconds, which a busy machine misses beside them.
+        await world.ask("play", round);
+        const [lateNow] = await Promise.all([sendCommands(soak, minute), release(soak)]);
+        late += lateNow;
+        await sleep(quietMs / speed);
+        const hasSnapshot = profile !== undefined && [fillMinutes + 1, minutes].includes(minute);
+        samples.push(await takeSample(soak, hasSnapshot ? join(profile, `minute-${minute}.heapsnapshot`) : null));
       }
       const posts = Number(await world.ask("postsToWatchers"));
       if (posts === 0) throw new Error("no watch posted anything");
       return [
-        ...figuresOf(samples, latencies),
+        ...soakFigures(samples),
+        {
+          name: "soak.late-answers",
+          value: late,
+          unit: "count",
+          bound: atMost(minutes * perSecond * 60 * maxLateShare),
+          decides: true,
+        },
         { name: "soak.peak-memory", value: bot.peakBytes() / 1_000_000, unit: "MB" },
         { name: "soak.watch-posts", value: posts, unit: "messages" },
       ];
@@ -88,54 +97,65 @@ export function measure({ minutes = 30 }: BenchOptions): Promise<readonly Figure
   );
 }
 
-async function release(world: Part): Promise<void> {
+async function start(t: Teardown, directory: string, speed: number): Promise<Soak> {
+  const cli = withSmallCaches(await builtProgram(), join(directory, "program"));
+  const preload = (file: string): string => `--import=${new URL(`support/${file}`, import.meta.url).href}`;
+  const origin = Date.now();
+  const clock = { SOAK_SPEED: String(speed), SOAK_ORIGIN: String(origin) };
+  const detail = { directory, lanes: changes.lanes, speed };
+  const world = await startPart("soak-world.ts", { detail, execArgv: [preload("fast-clock.mjs")], env: clock });
+  t.after(world.stop);
+  const facts = { ...(world.ready as unknown as SoakFacts), now: () => origin + (Date.now() - origin) * speed };
+  const sampleFile = join(directory, "sample.json");
+  const bot = await startShipped(cli, facts.configFile, {
+    SLACK_API_URL: facts.apiUrl,
+    SLACK_BOT_TOKEN: facts.botToken,
+    SLACK_SIGNING_SECRET: facts.signingSecret,
+    NODE_OPTIONS: `--expose-gc ${preload("fast-clock.mjs")} ${preload("soak-probe.mjs")}`,
+    ...clock,
+    SOAK_SAMPLE: sampleFile,
+  });
+  t.after(bot.stop);
+  return { world, bot, facts, sampleFile, speed };
+}
+
+async function release({ world, speed }: Soak): Promise<void> {
   for (let count = 0; count < releasesPerMinute; count += 1) {
     await world.ask("release");
-    await sleep(60_000 / releasesPerMinute);
+    await sleep(60_000 / releasesPerMinute / speed);
   }
 }
 
-async function oneMinute(facts: SoakFacts, minute: number): Promise<readonly number[]> {
+/**
+ * Returns how many were acknowledged too late. Each sender waits for its answer, so a busy machine makes the minute
+ * longer and does not queue its work.
+ */
+async function sendCommands({ facts, speed }: Soak, minute: number): Promise<number> {
+  let late = 0;
   const count = perSecond * 60;
-  const commands = Array.from({ length: count }, (_, index) => {
-    const number = minute * count + index;
-    const text = number % asksEvery === 0 ? "restart cart because of the hour" : (texts[number % texts.length] ?? "");
-    return signedCommand(facts, text, number);
-  });
-  const wrong = (status: number): string | null => (status === 200 ? null : `HTTP ${status}`);
-  const { latencies, errors } = await openLoop({ url: facts.url, perSecond, commands, wrong });
-  if (errors.length > 0) throw new Error(`${errors.length} commands were not answered, the first: ${errors[0]}`);
-  return latencies;
+  const startedAt = performance.now();
+  const send = async (first: number): Promise<void> => {
+    for (let index = first; index < count; index += senders) {
+      const earlyMs = startedAt + (index * 1_000) / perSecond / speed - performance.now();
+      if (earlyMs > 0) await sleep(earlyMs);
+      const number = (minute - 1) * count + index;
+      const text = number % asksEvery === 0 ? "restart cart because of the hour" : (texts[number % texts.length] ?? "");
+      const { statusCode, body } = await request(facts.url, { method: "POST", ...signedCommand(facts, text, number) });
+      await body.dump();
+      // Bolt answers 404 for a request that was not acknowledged in time.
+      if (statusCode === 404) late += 1;
+      else if (statusCode !== 200) throw new Error(`${text} was answered with HTTP ${statusCode}`);
+    }
+  };
+  await Promise.all(Array.from({ length: senders }, (_, first) => send(first)));
+  return late;
 }
 
-async function sampleOf({ pid }: Shipped, file: string): Promise<Sample> {
-  await rm(file, { force: true });
-  process.kill(pid, "SIGUSR2");
-  return JSON.parse(await until({ what: "a sample", withinMs: 30_000 }, () => readFile(file, "utf8"))) as Sample;
-}
-
-function figuresOf(samples: readonly Sample[], latencies: readonly number[]): readonly Figure[] {
-  const end = samples.slice(-Math.max(2, Math.round(samples.length * counted)));
-  const growth = slope(end.map(({ heapBytes }) => heapBytes)) / 1_000;
-  const ofCode = slope(end.map(({ codeBytes }) => codeBytes)) / 1_000;
-  const half = Math.ceil(end.length / 2);
-  const opened = (part: readonly Sample[]): number => median(part.map(({ kinds }) => totalOf(kinds)));
-  const more = opened(end.slice(-half)) - opened(end.slice(0, half));
-  const kinds = Object.entries(end.at(-1)?.kinds ?? {});
-  return [
-    ...samples.map(({ heapBytes }, index) => ({
-      name: `soak.minute-${String(index + 1).padStart(2, "0")}.heap`,
-      value: heapBytes / 1_000_000,
-      unit: "MB",
-    })),
-    { name: "soak.resident-growth", value: slope(end.map((one) => one.residentBytes)) / 1_000, unit: "kB/minute" },
-    { name: "soak.answer-p99", value: percentile(latencies, 0.99), unit: "ms" },
-    ...kinds.map(([kind, count]) => ({ name: `soak.open.${kind}`, value: count, unit: "open" })),
-    { name: "soak.heap-growth.of-code", value: ofCode, unit: "kB/minute" },
-    { name: "soak.heap-growth", value: growth, unit: "kB/minute", bound: atMost(50) },
-    // Compiled code and capped caches still grow after half an hour. A leak of 100 bytes a command comes on top, and exceeds this.
-    { name: "soak.guard", value: growth, unit: "kB/minute", bound: atMost(400), decides: true },
-    // Two come and go with what the bot does by itself.
-    { name: "soak.open-growth", value: more, unit: "open", bound: atMost(2), decides: true },
-  ];
+/** `snapshot` is the file for a snapshot of the main thread's heap. */
+async function takeSample({ bot, sampleFile }: Soak, snapshot: string | null): Promise<Sample> {
+  for (const file of [sampleFile, `${sampleFile}.snapshot`]) await rm(file, { force: true });
+  if (snapshot !== null) await writeFile(`${sampleFile}.snapshot`, snapshot);
+  process.kill(bot.pid, "SIGUSR2");
+  const text = await until({ what: "a sample", withinMs: 120_000 }, () => readFile(sampleFile, "utf8"));
+  return JSON.parse(text) as Sample;
 }

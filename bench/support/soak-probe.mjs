@@ -1,23 +1,63 @@
-// Loaded into the soaked program: on SIGUSR2 it collects garbage, and writes what is alive and open to a file.
+// Loaded into each thread of the soaked program: on SIGUSR2 it collects garbage, and writes what is alive and open to a file.
 // Plain JavaScript, since stripping types would add to the memory that it reports.
-import { renameSync, writeFileSync } from "node:fs";
-import { getHeapSpaceStatistics } from "node:v8";
-import { isMainThread } from "node:worker_threads";
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { getHeapSpaceStatistics, writeHeapSnapshot } from "node:v8";
+import { isMainThread, threadId } from "node:worker_threads";
 
-function sample() {
+/** By name, the most that each cache has held. */
+const caches = {};
+
+/** bench/soak-caches.ts puts this call where a cache compares its size with its limit. */
+globalThis.soakLimit = (name, size, limit) => {
+  caches[name] = Math.max(caches[name] ?? 0, size);
+  return limit;
+};
+
+function heap() {
   globalThis.gc();
   globalThis.gc();
-  const { heapUsed, external, arrayBuffers, rss } = process.memoryUsage();
+  const { heapUsed, external } = process.memoryUsage();
   const ofCode = getHeapSpaceStatistics().filter(({ space_name: name }) => /^(code|trusted)_/.test(name));
-  const kinds = {};
-  for (const kind of process.getActiveResourcesInfo()) kinds[kind] = (kinds[kind] ?? 0) + 1;
   const codeBytes = ofCode.reduce((sum, { space_used_size: used }) => sum + used, 0);
-  return { heapBytes: heapUsed + external + arrayBuffers, residentBytes: rss, codeBytes, kinds };
+  return { heapBytes: heapUsed + external, codeBytes };
 }
 
-if (isMainThread)
-  process.on("SIGUSR2", () => {
-    const file = process.env.SOAK_SAMPLE;
-    writeFileSync(`${file}.new`, JSON.stringify(sample()));
-    renameSync(`${file}.new`, file);
+const channel = new BroadcastChannel("soak");
+channel.unref();
+/** The threads that have this probe, by id. The one that serves health checks does not load it. */
+const threadIds = new Set();
+let onAnswer = () => undefined;
+
+function askWorkers() {
+  const answers = [];
+  return new Promise((resolve) => {
+    onAnswer = (answer) => {
+      if (answers.push(answer) >= threadIds.size) resolve(answers);
+    };
+    channel.postMessage({ kind: "question" });
   });
+}
+
+async function writeSample() {
+  const file = process.env.SOAK_SAMPLE;
+  const kinds = {};
+  for (const kind of process.getActiveResourcesInfo()) kinds[kind] = (kinds[kind] ?? 0) + 1;
+  const threads = [heap(), ...(await askWorkers())];
+  if (existsSync(`${file}.snapshot`)) writeHeapSnapshot(readFileSync(`${file}.snapshot`, "utf8"));
+  writeFileSync(`${file}.new`, JSON.stringify({ threads, residentBytes: process.memoryUsage.rss(), kinds, caches }));
+  renameSync(`${file}.new`, file);
+}
+
+if (isMainThread) {
+  channel.onmessage = ({ data }) => (data.kind === "started" ? threadIds.add(data.threadId) : onAnswer(data.heap));
+  process.on("worker", (worker) => {
+    const id = worker.threadId;
+    worker.once("exit", () => threadIds.delete(id));
+  });
+  process.on("SIGUSR2", writeSample);
+} else {
+  channel.onmessage = ({ data }) => {
+    if (data.kind === "question") channel.postMessage({ kind: "answer", heap: heap() });
+  };
+  channel.postMessage({ kind: "started", threadId });
+}

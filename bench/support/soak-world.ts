@@ -6,6 +6,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { deployment, namespace } from "../../demo/cluster/seed/workload.ts";
+import { systemClock } from "../../demo/slack/clock.ts";
 import { BOT_USER, channel, person } from "../../demo/slack/seed.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
 import { freePorts } from "../../test/cluster/ports.ts";
@@ -20,6 +21,8 @@ import type { WorldFacts } from "./world.ts";
 export interface SoakWorldOptions {
   readonly directory: string;
   readonly lanes: number;
+  /** Of this process's clock and timers. */
+  readonly speed: number;
 }
 
 export interface SoakFacts extends WorldFacts {
@@ -34,15 +37,19 @@ const watches = [...teams, "shop"].flatMap((name, index) =>
 );
 
 await servePart(async () => {
-  const { directory, lanes } = detailOf<SoakWorldOptions>();
+  const { directory, lanes, speed } = detailOf<SoakWorldOptions>();
   const { seed, requesters, teamChannels } = changeWorkspace(lanes, lanes);
   const users = Array.from({ length: 50 }, (_, index) => `U0BENCH${String(index).padStart(2, "0")}`);
   const asking = users.map((id) => person({ id, name: id.toLowerCase(), realName: id, title: "", onPage: false }));
   const watchers = watches.map(({ channel: id }) => channel({ id, name: id.toLowerCase(), members: [BOT_USER] }));
   const [port] = await freePorts(1);
   const url = `http://127.0.0.1:${port}/slack/events`;
+  // Slack's three seconds stay real ones. Its clock catches up with the fast one before each minute's changes.
+  const realMs = (): number => performance.now() / speed;
+  let aheadMs = Date.now() - realMs();
   const slack = await startLocalSlack({
     ...seed,
+    clock: { now: () => Math.round(realMs() + aheadMs), after: (ms, run) => systemClock.after(ms * speed, run) },
     port: 0,
     limits: "off",
     http: { requestUrl: url },
@@ -87,7 +94,10 @@ await servePart(async () => {
     facts: { ...facts },
     answers: {
       release,
-      play: (detail) => play(detail as Round),
+      play: (detail) => {
+        aheadMs = Date.now() - realMs();
+        return play(detail as Round);
+      },
       postsToWatchers: () => watchers.flatMap(({ id }) => slack.messages(id)).length,
     },
     stop: async () => {

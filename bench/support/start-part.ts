@@ -26,6 +26,8 @@ export type PartMessage =
 export interface PartOptions {
   readonly detail?: unknown;
   readonly execArgv?: readonly string[];
+  /** Added to this process's environment. */
+  readonly env?: NodeJS.ProcessEnv;
   /** The root of a compiled tree; the sources when left out. */
   readonly compiledIn?: string;
   /** The root of a bundled tree, as the published package has it; goes before `compiledIn`. */
@@ -34,10 +36,11 @@ export interface PartOptions {
 
 /** Starts `bench/support/FILE`; rejects when it ends or fails before it is ready. */
 export function startPart(file: string, options: PartOptions = {}): Promise<Part> {
-  const { detail = null, execArgv = [] } = options;
+  const { detail = null, execArgv = [], env = {} } = options;
   const startedAt = performance.now();
   const child = fork(scriptOf(file, options), [JSON.stringify(detail)], {
     execArgv: ["--expose-gc", ...execArgv],
+    env: { ...process.env, ...env },
     stdio: ["ignore", "inherit", "inherit", "ipc"],
   });
   const waiting = new Map<number, PromiseWithResolvers<unknown>>();

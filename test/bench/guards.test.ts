@@ -2,10 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { parseBenchArgs } from "../../bench/asked.ts";
-import { benchmarks } from "../../bench/benchmark.ts";
-import { atMost, type Figure } from "../../bench/figure.ts";
+import { benchmarks, soakMinutes } from "../../bench/benchmark.ts";
+import { atMost, type Figure, isMet } from "../../bench/figure.ts";
 import { readResults } from "../../bench/quotes.ts";
 import { type Outcome, runAll } from "../../bench/run-all.ts";
+import { soakCaches } from "../../bench/soak-caches.ts";
+import { soakFigures } from "../../bench/soak-figures.ts";
 
 const inCi = ["--quick", "--guards"];
 const saved = readResults().figures;
@@ -73,6 +75,22 @@ for (const [what, outcomeOf] of [
       assert.ok(failed.length >= runs.length);
     }
   });
+
+test("the soak fails above 50 kB a minute, and when a cache is not full", () => {
+  const full = Object.fromEntries(soakCaches.map(({ name, limit }) => [name, limit]));
+  const failed = (bytesPerMinute: number, caches = full) => {
+    const samples = Array.from({ length: soakMinutes }, (_, minute) => ({
+      threads: [0, minute * bytesPerMinute].map((heapBytes) => ({ heapBytes, codeBytes: 0 })),
+      residentBytes: 0,
+      kinds: {},
+      caches,
+    }));
+    return soakFigures(samples).flatMap((one) => (one.decides && !isMet(one) ? one.name : []));
+  };
+  assert.deepEqual(failed(50_000), []);
+  assert.deepEqual(failed(51_000), ["soak.heap-growth"]);
+  assert.deepEqual(failed(0, { ...full, notices: 0 }), ["soak.full.notices"]);
+});
 
 test("a short soak and a profiled run save no results", () => {
   const keptIn = (...args: string[]) => parseBenchArgs(args).keptIn;
