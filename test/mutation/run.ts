@@ -43,7 +43,8 @@ if (values.help) {
   print(usage);
   process.exit(0);
 }
-const isAt = (place: string, { file, line }: Guard): boolean => `${file}:${line}` === place || file.startsWith(place);
+const isAt = (place: string, { file, line }: Guard): boolean =>
+  [file, `${file}:${line}`].includes(place) || file.startsWith(join(place, "/"));
 const all = guardsOf(auditedFiles());
 for (const place of positionals)
   if (!all.some((guard) => isAt(place, guard))) refuse(`The auditor's list has no guard at ${place}.`);
