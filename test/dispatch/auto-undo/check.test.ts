@@ -1,0 +1,82 @@
+// Tests when an automatic undo no longer fits its workload.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { JsonObject } from "../../../src/core/json/json.ts";
+import type { Plan } from "../../../src/core/records/plan.ts";
+import { checkUnchanged, checkUndoFits } from "../../../src/dispatch/auto-undo/check.ts";
+import { workloadStateOf } from "../../../src/kubernetes/workload-state.ts";
+import { codeOf, makePlan } from "../../approvals/make.ts";
+import { deploymentKind } from "../../store/samples.ts";
+import { forbidden, type Read, scriptedObject, unreachable } from "../scripted-object.ts";
+
+const template = (image: string) => ({ spec: { containers: [{ name: "web", image }] } });
+
+const workload = ({ uid = "u1", revision = 2, replicas = 2, image = "web:v2", scaledBy = "kubectl" } = {}) => ({
+  kind: "Deployment",
+  metadata: {
+    uid,
+    annotations: { "deployment.kubernetes.io/revision": String(revision) },
+    managedFields: [{ manager: scaledBy, fieldsV1: { "f:spec": { "f:replicas": {} } } }],
+  },
+  spec: { replicas, selector: { matchLabels: { app: "web" } }, template: template(image) },
+});
+
+const left = workloadStateOf(workload());
+
+const unchanged = async (live: Read) =>
+  codeOf(await checkUnchanged(scriptedObject({ reads: [live] }).clusters, makePlan("change"), left));
+
+test("a workload is unchanged as the change left it, also after an autoscaler has scaled it", async () => {
+  assert.equal(await unchanged(workload()), "not refused");
+  assert.equal(await unchanged(workload({ replicas: 5, scaledBy: "kube-controller-manager" })), "not refused");
+});
+
+for (const [how, live] of [
+  ["whose template was changed and changed back", workload({ revision: 4 })],
+  ["that was deleted and created again just the same", workload({ uid: "u2" })],
+  ["that somebody has scaled", workload({ replicas: 5 })],
+  ["with another image", workload({ image: "web:v3" })],
+] as const)
+  test(`a workload ${how} counts as changed`, async () => assert.equal(await unchanged(live), "stale-object"));
+
+test("a workload that is gone or can't be read does not count as unchanged", async () => {
+  assert.equal(await unchanged(null), "no-such-target");
+  assert.equal(await unchanged(unreachable), "cluster-unreachable");
+});
+
+const pod = (image: string, isReady: boolean) => ({
+  ...template(image),
+  status: {
+    phase: "Running",
+    conditions: [{ type: "Ready", status: isReady ? "True" : "False" }],
+    containerStatuses: [
+      { name: "web", ready: isReady, state: isReady ? { running: {} } : { waiting: { reason: "CrashLoopBackOff" } } },
+    ],
+  },
+});
+
+async function fits(
+  pods: readonly JsonObject[] | null,
+  { live = workload(), after = { spec: { template: template("web:v1") } } as JsonObject } = {},
+): Promise<string> {
+  const plan = makePlan("undo");
+  const undo = { ...plan, changes: plan.changes.map((change) => ({ ...change, after })) } as Plan;
+  const list = async () => (pods === null ? forbidden : { items: pods });
+  const more = { kindOf: async () => deploymentKind, list } as never;
+  return codeOf(await checkUndoFits(scriptedObject({ reads: [live], more }).clusters, undo, left));
+}
+
+test("an undo does not fit a workload whose template was changed and changed back", async () => {
+  assert.equal(await fits([pod("web:v1", true)], { live: workload({ revision: 4 }) }), "stale-object");
+});
+
+test("an undo does not go back to a revision whose pods all crash, or can't be read", async () => {
+  assert.equal(await fits([pod("web:v1", false), pod("web:v2", true)]), "no-exact-undo");
+  assert.equal(await fits(null), "cluster-forbids");
+});
+
+test("an undo fits while one earlier pod is ready or none is left, and that of a scale whatever the pods do", async () => {
+  assert.equal(await fits([pod("web:v1", false), pod("web:v1", true)]), "not refused");
+  assert.equal(await fits([pod("web:v2", false)]), "not refused");
+  assert.equal(await fits([pod("web:v1", false)], { after: { kind: "Scale" } }), "not refused");
+});

@@ -1,0 +1,167 @@
+// Tests when the job of an armed undo requests it, waits, or gives it up.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import type { Rule } from "../../../src/core/policy/policy.ts";
+import type { ChangeVerdict } from "../../../src/core/records/after-change.ts";
+import { objectChanges } from "../../../src/core/records/plan.ts";
+import type { Request, StepRecord } from "../../../src/core/records/request.ts";
+import { isRefusal, type Refusal, refuse } from "../../../src/core/refusal.ts";
+import { advanceAutoUndo } from "../../../src/dispatch/auto-undo/job.ts";
+import { requestUndo } from "../../../src/dispatch/auto-undo/request-undo.ts";
+import { commandContextOfRequest } from "../../../src/dispatch/execute/context.ts";
+import type { CommandDeps } from "../../../src/dispatch/handling.ts";
+import { preparePlan } from "../../../src/dispatch/plan/prepare.ts";
+import { workloadStateOf } from "../../../src/kubernetes/workload-state.ts";
+import { asker, verifying, written } from "../../approvals/fixtures.ts";
+import { codeOf, makePlan, makePolicy, makeRequirement, makeRule, minute, start, votes } from "../../approvals/make.ts";
+import { manualClock } from "../../store/samples.ts";
+import { forbidden, type Read, scriptedObject, sharedStore, unreachable } from "../scripted-object.ts";
+
+const { store, depsWith, newId, changeRequest } = await sharedStore();
+
+const workload = { kind: "Deployment", metadata: { uid: "u1" }, spec: { replicas: 3 } };
+const scale = (replicas: number) => ({ kind: "Scale", spec: { replicas } });
+const left = workloadStateOf(workload);
+const calledOff = { state: "not-undone", says: "Ann called off the undo." } as const;
+
+const checked = (verdict: Partial<ChangeVerdict>, more: object = {}): Partial<Request> => {
+  const told = { says: "Pods restart.", brief: "Pods restart.", isOnCard: true, servers: [], isChangedSince: false };
+  const whole = { kind: "worse", ...told, at: start, ...verdict } as const;
+  return { afterChange: { windowMs: minute, workloads: [], verdict: whole, ...more } };
+};
+
+const withStep = (state: StepRecord["state"]): Partial<Request> => ({
+  execution: { runner: "r1", fence: 1, leaseUntil: start, startedAt: start, steps: [{ ...written, state }] },
+});
+
+/** A scale from 2 to 3 that has just made things worse. `observe` runs while its undo is planned again. */
+async function armed(over: Partial<Request> = {}, { deps: more = {}, live = workload as Read } = {}) {
+  const id = newId();
+  const world = { back: 2, observe: async (): Promise<unknown> => ({}) };
+  const preview = async () => scale(world.back);
+  const planning = { preview, identity: async () => "uid", hide: <T>(shown: T) => shown };
+  const { clusters } = scriptedObject({ reads: [live], more: planning });
+  const plan = makePlan("Scale checkout to 3");
+  const changes = objectChanges(plan.changes).map((change) => ({ ...change, before: scale(3) }));
+  const decide = () => ({ ...plan, title: "Scale checkout to 2", changes });
+  const action = { name: "scale", kind: "change", params: {}, needs: [], observe: () => world.observe(), decide };
+  const deps = depsWith({ clusters, verbs: new Map([["scale", action]]), ...more });
+  const done = verifying();
+  const input = { action, args: {}, commandContext: commandContextOfRequest(done, asker), digestKey: done.digestKey };
+  const undo = await preparePlan(deps, { clusters } as never, input as never);
+  assert.ok(!isRefusal(undo));
+  const { title, digest } = undo;
+  const undoIfWorse = { verb: "scale", args: {}, title, digest, risks: [], questions: [], windowMs: minute, left };
+  const change: Request = {
+    ...done,
+    id,
+    state: "done",
+    endedAt: start,
+    plan: { ...plan, undoIfWorse },
+    autoUndo: { state: "armed", left },
+    ...checked({}),
+    ...over,
+  };
+  await store.transact((tx) => tx.requests.insert(change));
+  const handling = { deps, portsFor: () => ({ clusters }) } as unknown as CommandDeps;
+  const autoUndo = async () => (await store.requests.get(id))?.autoUndo;
+  return {
+    id,
+    world,
+    autoUndo,
+    request: () => requestUndo(handling, change, { why: "Pods restart.", until: start + minute }),
+    /** Runs the job once, and says how the undo stands then. */
+    async look(): Promise<string> {
+      const next = await advanceAutoUndo(handling, { id, kind: "auto-undo", request: id, dueAt: start } as never);
+      const now = await autoUndo();
+      return `${next === undefined ? "ends" : "waits"}, ${now?.state}${now && "says" in now ? `: ${now.says}` : ""}`;
+    },
+  };
+}
+
+const lookAt = async (...given: Parameters<typeof armed>): Promise<string> => (await armed(...given)).look();
+const ruled = (effect: Rule["effect"]) => ({ deps: { policy: () => makePolicy([makeRule("all", {}, effect)]) } });
+const at = (ms: number) => ({ deps: { clock: manualClock(start + ms) } });
+
+test("a change that was written, or found done, and made things worse has its undo requested", async () => {
+  for (const state of ["written", "found-done"] as const)
+    assert.match(await lookAt(withStep(state)), /^ends, requested: Pods restart\. The bot undoes/);
+});
+
+test("a change that is not known to be written as approved is not undone", async () => {
+  for (const state of ["refused", "unknown", "changed"] as const)
+    assert.match(await lookAt({ state: "failed", ...withStep(state) }), /^ends, not-undone: .*not known to be written/);
+});
+
+test("a change that a later request has superseded loses its undo at once", async () => {
+  const superseded = { state: "superseded", says: "superseded by r-0000099", ...checked({ kind: "same" }) } as const;
+  assert.equal(await lookAt(superseded), "ends, not-undone: No undo any more: superseded by r-0000099.");
+});
+
+test("a change whose workload somebody has changed since loses its undo", async () => {
+  assert.match(await lookAt(checked({ isChangedSince: true })), /^ends, not-undone: No undo any more: somebody has/);
+});
+
+test("an undo waits while its change is being written, or shows no harm", async () => {
+  assert.equal(await lookAt({ state: "executing", endedAt: null, ...withStep("intended") }), "waits, armed");
+  assert.equal(await lookAt(checked({ kind: "unknown" })), "waits, armed");
+});
+
+test("an undo expires when its window is over, or the check of its change has closed", async () => {
+  const expired = "ends, not-undone: The undo expired unused.";
+  assert.equal(await lookAt(checked({ kind: "same" }), at(2 * minute)), expired);
+  assert.equal(await lookAt(checked({ kind: "same" }, { closedAt: start })), expired);
+});
+
+test("the job of an undo that was called off ends", async () => {
+  const over = { autoUndo: calledOff, ...checked({ kind: "same" }) };
+  assert.equal(await lookAt(over), `ends, not-undone: ${calledOff.says}`);
+});
+
+test("an undo is tried again while the cluster is away, and given up when the cluster forbids it", async () => {
+  assert.equal(await lookAt({}, { live: unreachable }), "waits, armed");
+  assert.match(await lookAt({}, { live: forbidden }), /^ends, not-undone: .*NOT undone: The cluster forbids it/);
+});
+
+test("an undo that was called off is not requested", async () => {
+  assert.equal(codeOf(await (await armed({ autoUndo: calledOff })).request()), "plan-drifted");
+});
+
+for (const [what, meanwhile] of [
+  ["is called off", { autoUndo: calledOff }],
+  ["has its change superseded", { state: "superseded" }],
+] as const)
+  test(`an undo that ${what} while it is planned is not requested`, async () => {
+    const { id, world, request, autoUndo } = await armed();
+    world.observe = () => changeRequest(id, () => meanwhile);
+    assert.equal(codeOf(await request()), "request-over");
+    assert.notEqual((await autoUndo())?.state, "requested");
+  });
+
+test("of two replicas that request one undo, the second is refused", async () => {
+  const { request, autoUndo } = await armed();
+  assert.equal(await request(), null);
+  const first = await autoUndo();
+  assert.equal(codeOf(await request()), "request-over");
+  assert.deepEqual(await autoUndo(), first);
+});
+
+test("an undo is not requested if it would do something else than was approved, or can't be planned", async () => {
+  const { world, request } = await armed();
+  world.back = 1;
+  assert.equal(codeOf(await request()), "plan-drifted");
+  world.observe = async () => forbidden;
+  assert.equal(await request(), forbidden);
+});
+
+test("an undo is not requested for a requester who has left, or by a verb that is gone", async () => {
+  const gone: Refusal = refuse("not-a-member", "They have left.", "");
+  assert.equal(await (await armed({}, { deps: { people: { person: async () => gone } } })).request(), gone);
+  assert.equal(codeOf(await (await armed({}, { deps: { verbs: new Map() } })).request()), "plan-drifted");
+});
+
+test("an undo is not requested if the policy now denies it, or asks for more approvals", async () => {
+  assert.match(await lookAt({}, ruled({ kind: "deny", reason: "Use Git." })), /^ends, not-undone: .*Use Git/);
+  const requirement = makeRequirement(votes(3, "security"));
+  assert.match(await lookAt({}, ruled({ kind: "approvals", requirement })), /^ends, not-undone: .*more approvals/);
+});
