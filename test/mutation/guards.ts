@@ -1,6 +1,7 @@
 // Finds the guards of a source file: the conditions that refuse something, or stop the work before its next step.
 import { readFileSync } from "node:fs";
 import { type Expression, type Node, parseSync, visitorKeys } from "oxc-parser";
+import { type Condition, conditionsAt, type Scope } from "./conditions.ts";
 
 export interface Guard {
   /** `FILE FUNCTION: CONDITION`, with `#2` for the second of the same text. It holds when lines move. */
@@ -15,20 +16,8 @@ export interface Guard {
   readonly within: { readonly first: number; readonly last: number };
 }
 
-interface Condition {
-  readonly node: Node;
-  readonly disabled: boolean | null;
-}
-
-interface Scope {
-  readonly name: string;
-  readonly node: Node;
-  readonly returns: string;
-  readonly constants: ReadonlyMap<string, Expression>;
-}
-
 /** Functions that return only this word a message, and decide nothing. */
-const wording = /^(?:Promise<)?(?:readonly )?(?:string|Message|JsonObject)(?:\[\])?>?$/;
+const wording = /^(?:Promise<)?(?:string|Message|JsonObject)>?$/;
 
 /** The files of "What an auditor must read". */
 export function auditedFiles(): readonly string[] {
@@ -89,76 +78,13 @@ function scopeInside(node: Node, outer: Scope, text: string): Scope {
   if (node.type === "MethodDefinition") return namedScope(text.slice(node.key.start, node.key.end), node);
   if (!("returnType" in node) || node.type.startsWith("TS")) return outer;
   const type = node.returnType?.typeAnnotation;
-  return { ...outer, returns: type ? text.slice(type.start, type.end) : "" };
+  const last = node.body?.type === "BlockStatement" ? node.body.body.at(-1) : undefined;
+  const result = last?.type === "ReturnStatement" ? last.argument : null;
+  return { ...outer, returns: type ? text.slice(type.start, type.end) : "", result };
 }
 
 function namedScope(name: string, node: Node): Scope {
-  return { name: name.replace("#", ""), node, returns: "", constants: constantsIn(node) };
-}
-
-function conditionsAt(node: Node, scope: Scope): readonly Condition[] {
-  const mayRefuse = scope.name.startsWith("check") || /Refusal|string \| null/.test(scope.returns);
-  switch (node.type) {
-    case "IfStatement": {
-      const last = node.consequent.type === "BlockStatement" ? node.consequent.body.at(-1) : node.consequent;
-      if (last === undefined || !/^(?:Return|Throw|Continue|Break)Statement$/.test(last.type)) return [];
-      // `if (fits) return null;` is a guard for what follows it.
-      return split(node.test, mayRefuse && last.type === "ReturnStatement" && isNull(last.argument), scope);
-    }
-    case "ConditionalExpression":
-      if (isRefusing(node.consequent) || (mayRefuse && isNull(node.alternate))) return split(node.test, false, scope);
-      if (isRefusing(node.alternate) || (mayRefuse && isNull(node.consequent))) return split(node.test, true, scope);
-      return scope.name.startsWith("check") &&
-        node.consequent.type === "Identifier" &&
-        calledName(node.alternate) !== ""
-        ? split(node.test, true, scope)
-        : [];
-    case "LogicalExpression":
-      return node.operator === "??" ? [node.left, node.right].flatMap(asCheck) : [];
-    case "ReturnStatement":
-      return node.argument === null ? [] : returned(node.argument, scope);
-    case "ArrowFunctionExpression":
-      return node.body.type === "BlockStatement" ? [] : returned(node.body, scope);
-    case "CallExpression":
-      // What a filter drops does not count: a vote, a rule, a group.
-      return calledName(node) === "filter" && node.arguments[0]?.type === "ArrowFunctionExpression"
-        ? operands(node.arguments[0].body, scope)
-        : [];
-    default:
-      return [];
-  }
-}
-
-const returned = (node: Expression, scope: Scope): readonly Condition[] =>
-  /^(?:Promise<)?boolean>?$/.test(scope.returns) ? operands(node, scope) : asCheck(node);
-
-/** Each operand of `a && b` or `a || b`, left out in turn. */
-const operands = (node: Node, scope: Scope): readonly Condition[] =>
-  node.type === "LogicalExpression" && node.operator !== "??" ? split(node, node.operator === "&&", scope) : [];
-
-/** `a || b` refuses for two reasons, so it is two guards. */
-function split(node: Expression, disabled: boolean, scope: Scope): readonly Condition[] {
-  if (node.type === "LogicalExpression" && node.operator === (disabled ? "&&" : "||"))
-    return [node.left, node.right].flatMap((operand) => split(operand, disabled, scope));
-  const inner = node.type === "Identifier" ? scope.constants.get(node.name) : undefined;
-  const isNegation = node.type === "UnaryExpression" && node.operator === "!";
-  const parts = isNegation ? split(node.argument, !disabled, scope) : inner ? split(inner, disabled, scope) : [];
-  return parts.length > 1 ? parts : [{ node, disabled }];
-}
-
-/** A function called `checkX` returns a refusal or null, and its answer can be dropped. */
-const asCheck = (node: Expression): readonly Condition[] =>
-  /^check[A-Z]/.test(calledName(node)) ? [{ node, disabled: null }] : [];
-
-const isNull = (node: Node | null): boolean => node?.type === "Literal" && node.value === null;
-
-const isRefusing = (node: Expression): boolean => /^(?:refuse|denied|stopped)$|Refusal$/.test(calledName(node));
-
-function calledName(node: Expression): string {
-  if (node.type === "AwaitExpression") return calledName(node.argument);
-  if (node.type !== "CallExpression") return "";
-  const name = node.callee.type === "MemberExpression" ? node.callee.property : node.callee;
-  return name.type === "Identifier" ? name.name : "";
+  return { name: name.replace("#", ""), node, returns: "", result: null, constants: constantsIn(node) };
 }
 
 function childrenOf(node: Node): readonly Node[] {

@@ -18,6 +18,12 @@ for (const [text, expected] of [
   ["const f = async () => (await checkA()) ?? checkB();", ["f: await checkA() => null", "f: checkB() => null"]],
   ["const isOwn = (): boolean => a && b;", ["isOwn: a => true", "isOwn: b => true"]],
   ["const f = () => votes.filter((v) => v.a && v.b);", ["f: v.a => true", "f: v.b => true"]],
+  ["const f = () => votes.filter((v) => { const counts = a && b; return counts; });", ["f: a => true", "f: b => true"]],
+  ["const f = () => groups.filter((g) => only.has(g));", ["f: only.has(g) => true"]],
+  ["function f() { if (isSame) return { plan }; return refuse(); }", ["f: isSame => true"]],
+  ['const f = () => (isLate ? { kind: "late" } : send());', ["f: isLate => false"]],
+  ["async function f() { if (isOwn) await free(); }", ["f: isOwn => true"]],
+  ["function f() { if (a && (b || c)) return; }", ["f: a && (b || c) => false", "f: b => false", "f: c => false"]],
   ["class A { #sign() { if (a) return; } }", ["sign: a => false"]],
   ['function title(): string { if (a) return "x"; }', []],
 ] as const)

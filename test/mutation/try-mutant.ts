@@ -22,7 +22,7 @@ export function testsFor(guard: Guard, coverage: readonly CoveringTest[]): reado
     .map(({ test }) => test);
 }
 
-/** The first test that fails without the guard, and then passes with it. */
+/** The first test that fails without the guard, passes with it, and fails without it again: once may be chance. */
 export async function findNoticingTest(
   guard: Guard,
   tests: readonly CoveringTest[],
@@ -30,11 +30,13 @@ export async function findNoticingTest(
 ): Promise<CoveringTest | null> {
   for (const candidate of tests) {
     const job = { file: candidate.file, test: candidate.test, timeoutMs: 10_000 + 3 * candidate.ms };
-    const [without] = await runner.run({ ...job, mutant: guard.id });
-    // A test that never met the guard has failed for another reason.
-    if (without !== undefined && (without.error === null || !without.fired.includes(guard.id))) continue;
-    const [control] = await runner.run(job);
-    if (control?.error !== null) continue;
+    const failsWithout = async (): Promise<boolean> => {
+      const [run] = await runner.run({ ...job, mutant: guard.id });
+      // No answer: the process died or hung. A test that never met the guard has failed for another reason.
+      return run === undefined || (run.error !== null && run.fired.includes(guard.id));
+    };
+    const passesWith = async (): Promise<boolean> => (await runner.run(job))[0]?.error === null;
+    if (!((await failsWithout()) && (await passesWith()) && (await failsWithout()))) continue;
     writeFileSync(lastTestFile(guard), nameOf(candidate));
     return candidate;
   }

@@ -36,10 +36,10 @@ export async function advanceCanary(deps: Deps, temporary: TemporaryChange): Pro
   const outcome = outcomeOf(temporary, live);
   if (outcome !== null || live === null) return recordOutcome(deps, temporary, outcome ?? "gone");
   if (course.next !== null && holds(live, temporary, course.next)) return beginStep(deps, temporary, course.next);
-  return checkStep(deps, running, live);
+  return runStep(deps, running, live);
 }
 
-async function checkStep(deps: Deps, temporary: Running, live: KubeObject): Promise<void> {
+async function runStep(deps: Deps, temporary: Running, live: KubeObject): Promise<void> {
   const { canary, course, object: route } = temporary;
   const request = await deps.store.requests.get(temporary.id);
   if (request === null) return goBack(deps, temporary, "Its request is no longer stored.");
