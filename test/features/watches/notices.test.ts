@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { notice } from "../../../src/core/messages/notice.ts";
 import { dayMs, hourMs, minuteMs } from "../../../src/core/time/duration.ts";
+import { noticesToRemove } from "../../../src/features/watches/notices/upkeep.ts";
 import { sampleEvent } from "../../store/samples.ts";
 import { open, over, startChannel, watchOf } from "./channel.ts";
 
@@ -187,6 +188,21 @@ test("of releases that a later one has superseded, only the latest 2,000 are kep
   );
   assert.equal(ids.length, kept.length + 2_001);
   assert.equal(channel.known("releases").notices.length, last.length + 2_001);
+});
+
+test("a superseded release stays while its digest has an open row, however many there are", async (t) => {
+  const channel = await startChannel(t);
+  await channel.see([open("web", { key: "Deployment shop/web 0", state: "over" })], { topic: "releases" });
+  const [first] = await channel.store.watchNotices.all();
+  const all = Array.from({ length: 2_002 }, (_, revision) => ({
+    ...first,
+    key: `Deployment shop/web ${revision}`,
+    endedAt: first.endedAt + revision,
+    place: { ...first.place, kind: "digest", key: `digest-${revision}` },
+  }));
+  const later = first.endedAt + 60 * minuteMs;
+  assert.deepEqual(noticesToRemove(all, later), [all[0]]);
+  assert.deepEqual(noticesToRemove([...all, { ...all[0], state: "open", endedAt: null }], later), []);
 });
 
 test("the end of a watch edits nothing in a channel that is shared outside", async (t) => {

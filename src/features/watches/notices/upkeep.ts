@@ -9,7 +9,10 @@ import { incidentsAbout, limitWindowMs } from "./place.ts";
 const keptMs = 2 * dayMs;
 /** An edit notifies nobody. So what has come back and lasts is posted again, once, if its message is old. */
 const lasting = { forMs: 15 * minuteMs, messageAgeMs: hourMs };
-/** These make a new notice for each event, and need only the latest of an object to know what they have posted. */
+/**
+ * These make a new notice for each event, and need only the latest of an object to know what they have posted.
+ * Without the older ones, a failed release that is deployed once more is called a rollback.
+ */
 const eventTopics: readonly WatchTopic[] = ["releases", "outside-changes"];
 /** Of all channels together, at about 3 kB each. */
 const maxSuperseded = 2_000;
@@ -31,7 +34,11 @@ const isExpired = (notice: Notice, now: number): boolean =>
 /** The ended events that were followed by another of the same subject and objects. */
 function supersededAmong(notices: readonly Notice[]): readonly Notice[] {
   const ended = notices.filter(({ topic, state }) => state !== "open" && eventTopics.includes(topic));
-  return [...Map.groupBy(ended, seriesOf).values()].flatMap((series) => series.sort(latestFirst).slice(1));
+  // A digest is written anew from its notices whenever an open one changes, and would lose the rows of the others.
+  const inUse = new Set(notices.filter(({ state }) => state === "open").map(({ place }) => place.key));
+  return [...Map.groupBy(ended, seriesOf).values()]
+    .flatMap((series) => series.sort(latestFirst).slice(1))
+    .filter(({ place }) => !inUse.has(place.key));
 }
 
 /** The key of an event starts with its subject's kind and name. The subject of a release may be its objects' owner. */
