@@ -22,7 +22,11 @@ export interface CiTier {
 /** Those that need Go programs come last, so that a new machine builds them meanwhile. */
 export const ciTiers: readonly CiTier[] = [
   // The README's command, and then every file that it leaves out.
-  { name: "default", commands: [["test"], ["run", "test:full", "--", "--skip-quick"]] },
+  {
+    name: "default",
+    commands: [["test"], ["run", "test:full", "--", "--skip-quick"]],
+    needs: { packages: ["procps"] },
+  },
   {
     name: "postgres",
     commands: [["run", "test:postgres", "--"]],
@@ -48,7 +52,16 @@ export const ciTiers: readonly CiTier[] = [
       programs: [...clusterComponents, "helm", "argo-cd"],
     },
     needsForAll: {
-      packages: ["postgresql", "prometheus", "prometheus-alertmanager", "docker-registry", "curl", "maven", "unzip"],
+      packages: [
+        "postgresql",
+        "prometheus",
+        "prometheus-alertmanager",
+        "docker-registry",
+        "curl",
+        "maven",
+        "unzip",
+        "zstd",
+      ],
       programs: ["argo-rollouts", "kube-state-metrics"],
     },
     usesPackage: true,
@@ -81,10 +94,10 @@ export const ciTiers: readonly CiTier[] = [
       programs: [...clusterComponents, "helm", "argo-cd", "source-controller", "kustomize-controller"],
     },
   },
-  { name: "image", commands: [["run", "test:image"]], needs: { packages: ["tini"], programs: clusterComponents } },
+  { name: "image", commands: [["run", "test:image"]], needs: { packages: ["tini"] } },
   {
     name: "bench",
     commands: [["run", "bench", "--", "--quick", "--guards"]],
-    needs: { packages: ["postgresql", "nats-server", "procps"], programs: ["kubectl"] },
+    needs: { packages: ["postgresql", "nats-server", "procps"] },
   },
 ];

@@ -35,15 +35,18 @@ export async function installedPackage(): Promise<Installed> {
 async function install(): Promise<string> {
   const folder = mkdtempSync(join(tmpdir(), "countersign-installed-"));
   process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
-  const env = plainEnv(process.env);
+  // A run that is stopped takes the packing with it.
+  const stopped = new AbortController();
+  process.on("exit", () => stopped.abort());
+  const options = { env: plainEnv(process.env), signal: stopped.signal };
   const packing = [join(repository, "deploy", "package.ts"), "--pack-destination", folder];
   let stdout = "";
   // Each packing builds into the same dist/.
   await withLock(join(tmpdir(), "countersign-packing"), console.log, async () => {
-    ({ stdout } = await run(process.execPath, packing, { env }));
+    ({ stdout } = await run(process.execPath, packing, options));
   });
   const flags = ["--no-audit", "--no-fund", "--no-update-notifier", "--loglevel=notice", "--prefix", folder];
-  const printed = await run("npm", ["install", ...flags, `./${stdout.trim()}`], { cwd: folder, env });
+  const printed = await run("npm", ["install", ...flags, `./${stdout.trim()}`], { ...options, cwd: folder });
   writeFileSync(join(folder, logName), printed.stdout + printed.stderr);
   return folder;
 }
