@@ -2,3 +2,6 @@ src/features/git/plan/change.ts:
   'changesIn: changed.length === 0': It only saves work. Without changed objects the rest reads nothing and returns an empty list too.
 src/integrations/kubernetes/write.ts:
   'preview: isRefusal(answer)': A refusal is no answer, so the next two conditions pass it by, and `bodyOf` returns the same refusal.
+  'preview: isRefusal(body)': A refusal has no managed fields, so `previewTakenOver` returns it without a call, and the last line returns the same refusal.
+src/audit/checkpointer.ts:
+  'compare: note !== null && note === this.#signed?.note && keyId === `${signer.name}+${signer.id}`': It only saves work. This very note was signed for this very tree or verified against it, and a tree only grows.

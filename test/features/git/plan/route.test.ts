@@ -60,6 +60,7 @@ const autoscaled = { risks: [{ kind: "autoscaler-owns" }] };
 const suspensionOf = (app: JsonObject) => [{ object: refOf(app), write: "written", outcome: null }];
 
 const direct: Readonly<Record<string, Case>> = {
+  "a plan without changes": { changes: [] },
   "a plan of two changes": { changes: [scale, scale] },
   "a creation": { changes: [{ ...scale, operation: "create" }] },
   "a restart": { intent: "restart" },
