@@ -16,7 +16,7 @@ const forbidden: readonly (readonly [RegExp, string])[] = [
   ],
   [/\banew\b/iu, "“anew” says nothing: name the command to type again"],
   [/\bon shift\b/iu, "people are on call"],
-  [/“[^”]*” is (?:no|nobody) /u, "say what is wrong with the value"],
+  [/“[^”]*” is (?:no|nobody) (?!longer)/u, "say what is wrong with the value"],
   [/\bleave (?:it|them|one|the \S+|--\S+)(?: of them)? away\b/iu, "leave it out"],
   [/\bNothing needs (?:doing|to be done)\b/iu, "say what happened; no more is needed"],
   [/\bcountersign(?:s|ed|ing)\b/iu, "people approve"],
