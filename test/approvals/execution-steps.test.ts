@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import { eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
+import { stepThrough } from "../../src/approvals/lifecycle/step-through.ts";
 import { digestOf } from "../../src/core/json/digest.ts";
 import type { Request, StepRecord } from "../../src/core/records/request.ts";
 import {
@@ -10,6 +11,7 @@ import {
   ann,
   approved,
   ballot,
+  ben,
   both,
   claim,
   cleo,
@@ -40,6 +42,14 @@ describe("a claim", () => {
     const eligibilities = new Map([...context().eligibilities, [ann.human, { ...eligibilityOf(ann), groups: [] }]]);
     const { request } = ok(step(approved(), claim(approved(), { glass: null }), context({ eligibilities })));
     assert.deepEqual([request.state, request.execution], ["pending", null]);
+  });
+
+  test("it does not wait for the renewal of groups that have not expired", () => {
+    const eligibilities = new Map([
+      [ann.human, { ...eligibilityOf(ann), groups: [] }],
+      [ben.human, { ...eligibilityOf(ben), isRenewing: true }],
+    ]);
+    assert.equal(ok(step(approved(), claim(approved()), context({ eligibilities }))).request.state, "pending");
   });
 
   test("a denial that rests on expired groups asks for a new sign-in", () => {
@@ -85,6 +95,39 @@ describe("the record of a write", () => {
     assert.equal(codeOf(record(verifying(), "unknown")), "execution-started");
   });
 
+  test("the outcome takes the place of the intent", () => {
+    const { request } = ok(record(ok(record(executing(), "intended")).request, "written"));
+    assert.deepEqual(request.execution?.steps, [written]);
+  });
+
+  test("a change that was only intended, was refused or has an unknown outcome does not count as written", () => {
+    const codeAfter = (state: StepRecord["state"]) =>
+      codeOf(step(ok(record(executing(), state)).request, { kind: "written-all", ...held }, context()));
+    for (const state of ["intended", "refused", "unknown"] as const) assert.equal(codeAfter(state), "bad-argument");
+    for (const state of ["written", "found-done", "proposed"] as const) assert.equal(codeAfter(state), "not refused");
+  });
+
+  test("the audit log tells a refused write from one whose outcome is unknown", () => {
+    const outcomesOf = (state: StepRecord["state"]) =>
+      ok(record(executing(), state)).effects.flatMap((effect) =>
+        effect.kind === "audit" ? [effect.event.outcome] : [],
+      );
+    assert.deepEqual([outcomesOf("refused"), outcomesOf("unknown")], [["refused"], ["failed"]]);
+  });
+
+  test("a heartbeat that is stored with it schedules no second recovery", () => {
+    const events = [
+      { kind: "step-recorded", ...held, step: written },
+      { kind: "heartbeat", ...held, leaseMs: 30_000 },
+    ] as const;
+    const { request, effects } = ok(stepThrough(executing(), events, context()));
+    assert.equal(request.execution?.leaseUntil, context().now + 30_000);
+    assert.deepEqual(
+      effects.filter(({ kind }) => kind === "schedule"),
+      [],
+    );
+  });
+
   test("the same outcome is recorded once", () => {
     assert.equal(codeOf(record(ok(record(executing(), "written")).request, "written")), "already-so");
   });
@@ -113,4 +156,10 @@ describe("the record of a write", () => {
         [count],
       );
     });
+});
+
+test("a request ends as unconfirmed only after all its changes are written", () => {
+  const ended = { kind: "ended", ...held, outcome: "unconfirmed", says: "not ready in time" } as const;
+  assert.equal(codeOf(step(executing(), ended, context())), "bad-argument");
+  assert.equal(ok(step(verifying(), ended, context())).request.state, "unconfirmed");
 });

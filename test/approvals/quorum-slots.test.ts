@@ -38,3 +38,21 @@ test("where parts are counted separately, one more vote does not help a part tha
   const helps = (group: string) => canHelp(need, [voter("ann", "a", "b")], voter("ben", group));
   assert.deepEqual(["a", "b", "c"].filter(helps), ["c"]);
 });
+
+test("a need of a fraction of a vote is never met", () => {
+  assert.equal(solve(votes(1.5, "a"), [voter("ann", "a"), voter("ben", "a")]).met, false);
+});
+
+for (const [rule, parts, listed] of [
+  ["parts for different groups are both missing", [votes(1, "a"), votes(1, "b")], ["1 a", "1 b"]],
+  ["of two equal parts, one is missing", [votes(1, "a"), votes(1, "a")], ["1 a"]],
+  ["a part that a narrower one implies is left out", [votes(1, "a", "b"), votes(1, "a")], ["1 a"]],
+  ["votes of anybody do not imply a vote of a group", [votes(2), votes(1, "a")], ["2", "1 a"]],
+] as const)
+  test(`where parts are counted separately, ${rule}`, () => {
+    const { missing } = solve({ kind: "each", of: parts }, []);
+    assert.deepEqual(
+      missing.map(({ count, groups }) => [count, ...groups].join(" ")),
+      listed,
+    );
+  });

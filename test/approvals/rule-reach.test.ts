@@ -59,6 +59,11 @@ describe("an implied question", () => {
     assert.equal(decide(drill, ...rules, makeRule("pods", { kinds: ["pod"] }, allow, "never")), "allow");
   });
 
+  test("under another verb, it is not restricted by a rule that names no verb, even one that replaces another", () => {
+    const secrets = makeRule("secrets", { verbs: ["delete"], kinds: ["secret"] }, deny);
+    assert.equal(decide(drain, all, secrets, makeRule("data", { namespaces: ["data"] }, deny, "secrets")), "allow");
+  });
+
   test("a read of one object counts as `get` of its name and as `describe`", () => {
     assert.deepEqual(
       asGet(makePlace(), ["deployments.apps"]).map(({ verb, args }) => [verb, args]),
@@ -84,10 +89,44 @@ test("the intent “other” is no verb that a wildcard could match", () => {
   assert.equal(outcomeOf(decidePolicy({ ...makePolicy(rules), verbs }, makeQuestion({ verb: "rotate" }))), "allow");
 });
 
+test("a risk from the catalogue does not bring in a rule that replaces a stricter one", () => {
+  const risks = ["pod-privileged"] as const;
+  const rules = [makeRule("never", {}, deny), makeRule("risky", { risks }, allow, "never")];
+  assert.equal(decide({ risks }, ...rules), "allow");
+  assert.equal(decide({ risks, cataloguedRisks: risks }, ...rules), "denied-by-policy never");
+});
+
+test("a rule's limits count only the places that it matches", () => {
+  const one = { ...makeRule("one", { namespaces: ["shop"] }, allow), limits: { objects: 1 } };
+  const withCartIn = (namespace: string) => ({
+    places: [makePlace({ operation: "update" }), makePlace({ operation: "update", name: "cart", namespace })],
+  });
+  assert.equal(decide(withCartIn("shop"), all, one), "over-limit one");
+  assert.equal(decide(withCartIn("data"), all, one), "allow");
+});
+
+describe("a denial that reaches a Rollout", () => {
+  const places = [makePlace({ kind: "rollout.argoproj.io" })];
+  const exceptFor = (name: string) => makeRule("except", { kinds: ["deployment.apps"], names: [name] }, allow, "never");
+
+  test("as a Deployment, it is lifted only by an exception that would match that Deployment", () => {
+    const never = makeRule("never", { kinds: ["deployment.apps"] }, deny);
+    assert.equal(decide({ places }, all, never, exceptFor("checkout")), "allow");
+    assert.equal(decide({ places }, all, never, exceptFor("cart")), "denied-by-policy never");
+  });
+
+  test("by its own kind, it is not lifted by an exception for Deployments", () => {
+    const never = makeRule("never", { kinds: ["*"] }, deny);
+    assert.equal(decide({ places }, all, never, exceptFor("checkout")), "denied-by-policy never");
+  });
+});
+
 describe("a freeze", () => {
+  const window = { kind: "between", from: start, until: start + minute } as const;
+  const sale: Freeze = { name: "sale", match: makeMatch(), window, reason: "The sale is on." };
+
   function underFreeze(match: Partial<Match>, question: Partial<Question>): string {
-    const window = { kind: "between", from: start, until: start + minute } as const;
-    const freeze: Freeze = { name: "sale", match: makeMatch(match), window, reason: "The sale is on." };
+    const freeze: Freeze = { ...sale, match: makeMatch(match) };
     const rules = [all, makeRule("secrets", { verbs: ["delete"], kinds: ["secret"] }, deny)];
     return outcomeOf(decidePolicy(makePolicy(rules, [freeze]), makeQuestion(question)));
   }
@@ -95,6 +134,23 @@ describe("a freeze", () => {
   test("it does not stop a change of the bot's own settings", () => {
     assert.equal(underFreeze({}, {}), "frozen sale");
     assert.equal(underFreeze({}, { verb: "unfreeze", places: [] }), "allow");
+  });
+
+  test("with an exception, it stops only the places that it matches outside that exception", () => {
+    const except = { environments: [], clusters: [], namespaces: ["shop"] };
+    const policy = makePolicy([all], [{ ...sale, match: makeMatch({ namespaces: ["shop", "data"] }), except }]);
+    const outcomeIn = (namespace: string) =>
+      outcomeOf(decidePolicy(policy, makeQuestion({ places: [makePlace({ namespace })] })));
+    assert.deepEqual(["data", "shop", "search"].map(outcomeIn), ["frozen sale", "allow", "allow"]);
+  });
+
+  test("it is among the reasons of a decision only if it stops the change", () => {
+    const elsewhere = { ...sale, name: "migration", match: makeMatch({ namespaces: ["data"] }) };
+    const { because } = decidePolicy(makePolicy([all], [elsewhere, sale]), makeQuestion());
+    assert.deepEqual(
+      because.map(({ rule }) => rule),
+      ["sale", "all"],
+    );
   });
 
   test("it reaches a question implied under another verb only if it tells verbs apart", () => {

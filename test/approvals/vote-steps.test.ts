@@ -4,12 +4,12 @@ import { describe, test } from "node:test";
 import { type Eligibility, eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { stepThrough } from "../../src/approvals/lifecycle/step-through.ts";
-import { countingVotes, invalidVoteReason } from "../../src/approvals/quorum/counting-votes.ts";
+import { countingVotes, invalidVoteReason, quorumOf } from "../../src/approvals/quorum/counting-votes.ts";
 import type { DelegationId } from "../../src/core/ids.ts";
 import { type Person, refOf } from "../../src/core/person.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { ann, approved, asker, ballot, ben, both, claim, context, pending, stranger } from "./fixtures.ts";
+import { ann, approved, asker, ballot, ben, both, claim, cleo, context, pending, stranger } from "./fixtures.ts";
 import { codeOf, makeRequirement, ok, votes } from "./make.ts";
 
 const contextWith = (person: Person, standing: Partial<Eligibility>) =>
@@ -20,6 +20,15 @@ const afterVote = (request: Request, by: Person, choice: "approve" | "deny" = "a
   ok(step(request, ballot(request, by, choice), context())).request;
 const jobsOf = (stepped: ReturnType<typeof step>): readonly string[] =>
   ok(stepped).effects.flatMap((effect) => (effect.kind === "schedule" ? [effect.job] : []));
+const messageOf = (stepped: ReturnType<typeof step>): string => (isRefusal(stepped) ? stepped.message : "not refused");
+/** Only the vote for `platform` needs a sign-in. */
+const mixed = makeRequirement({
+  kind: "all",
+  of: [
+    { ...votes(1, "leads"), cast: {} },
+    { ...votes(1, "platform"), cast: { assurance: "linked" } },
+  ],
+});
 
 describe("casting a vote", () => {
   test("a denial needs a reason, even where an approval needs none", () => {
@@ -42,6 +51,24 @@ describe("casting a vote", () => {
     assert.match(refusal.message, /the person whom you stand in for is not signed in/);
   });
 
+  test("a voter is told what the vote of their own group lacks, where other groups have other conditions", () => {
+    const request: Request = { ...pending(), requirement: mixed };
+    assert.match(messageOf(step(request, ballot(request, ann), context())), /you are not signed in with your company/);
+  });
+
+  test("of a voter's expired groups, the refusal names only those that could approve", () => {
+    const standing = { groups: [], lapsedGroups: [...stranger.groups, ...ann.groups] };
+    assert.match(
+      messageOf(step(pending(), ballot(pending(), ann), contextWith(ann, standing))),
+      /your membership in platform expired/,
+    );
+  });
+
+  test("a second denial is refused as a denial", () => {
+    const request = afterVote(pending({ ...both, denyThreshold: 2 }), ann, "deny");
+    assert.match(messageOf(step(request, ballot(request, ann, "deny"), context())), /You have already denied/);
+  });
+
   test("a request that can't be decrypted can be denied, but neither approved nor started", () => {
     const waiting: Request = { ...pending(), isUnreadable: true };
     assert.equal(codeOf(step(waiting, ballot(waiting, ann), context())), "request-unreadable");
@@ -61,6 +88,23 @@ describe("a vote that was cast", () => {
 
   test("it stops counting when the voter turns out to be the requester", () => {
     assert.equal(whyVoid(afterVote(pending(), ann), { alsoKnownAs: [asker.human] }), "can't approve their own change");
+  });
+
+  test("it counts once when two voters turn out to be one person", () => {
+    const request = afterVote(afterVote(pending({ ...both, denyThreshold: 3 }), ann, "deny"), ben, "deny");
+    const { eligibilities } = contextWith(ben, { alsoKnownAs: [ann.human] });
+    assert.deepEqual(
+      countingVotes(request, "deny", eligibilities).map(({ human }) => human),
+      [ann.human],
+    );
+  });
+
+  test("it fills only the slots whose conditions the voter meets", () => {
+    const request: Request = { ...afterVote(afterVote(pending(), ben), cleo), requirement: mixed };
+    assert.deepEqual(quorumOf(request, context().eligibilities), {
+      met: false,
+      missing: [{ count: 1, groups: ["platform"] }],
+    });
   });
 
   for (const choice of ["approve", "deny"] as const)
