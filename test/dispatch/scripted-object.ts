@@ -1,20 +1,12 @@
-// A cluster with one object and scripted answers, and a store, for tests that call one job without a whole bot.
-import { after } from "node:test";
+// A cluster with one object and scripted answers, for tests that call one job without a whole bot.
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { Call, KubeObject } from "../../src/core/kube/kube.ts";
 import type { Cluster, Clusters, WriteOutcome } from "../../src/core/ports/clusters.ts";
+import type { Store } from "../../src/core/ports/store.ts";
 import type { Request } from "../../src/core/records/request.ts";
-import { type Refusal, refuse } from "../../src/core/refusal.ts";
+import type { Refusal } from "../../src/core/refusal.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
-import { asker } from "../approvals/fixtures.ts";
-import { makePolicy, makeRule, start } from "../approvals/make.ts";
-import { manualClock, random, requestId, silent, temporaryStore } from "../store/samples.ts";
-
-export const unreachable = refuse("cluster-unreachable", "The cluster did not answer.", "Try again.");
-export const forbidden = refuse("cluster-forbids", "The cluster forbids it.", "Ask its admin.");
-export const stale: WriteOutcome = { kind: "stale", says: "Somebody wrote in between." };
-export const lost: WriteOutcome = { kind: "unknown", says: "No answer." };
-export const refused: WriteOutcome = { kind: "refused", refusal: forbidden };
+import { depsOn } from "./on-store.ts";
 
 export type Read = KubeObject | null | Refusal;
 
@@ -42,39 +34,14 @@ export function scriptedObject({ reads, outcomes = [], more = {} }: Script) {
 
 export const noClusters: Clusters = { all: () => [], get: () => null, as: () => noClusters };
 
-/** To be awaited while the file is read. Its tests share the store, so each takes an id of its own. */
-export async function sharedStore() {
-  const store = await temporaryStore({ after }, { clock: manualClock(start) });
-  let count = 0;
-  const depsWith = (more: object): Deps =>
-    ({
-      store,
-      clock: manualClock(start),
-      random,
-      log: silent,
-      config: { clusters: [] },
-      channels: { approvals: "C2", audit: "C3" },
-      people: { person: async () => asker },
-      policy: () => makePolicy([makeRule("all", {}, { kind: "allow" })]),
-      freezesNow: async () => ({ freezes: [], asOf: Number.MAX_SAFE_INTEGER }),
-      checkChangesAllowed: () => null,
-      checkAuditWritable: () => null,
-      nudge: () => undefined,
-      verbs: new Map(),
-      features: [],
-      ...more,
-    }) as unknown as Deps;
-  return {
-    store,
-    depsWith,
-    newId: () => requestId(String(++count)),
-    codesOf: async (request: Request["id"]) => (await store.audit.list({ request, limit: 20 })).map(({ code }) => code),
-    /** As another replica would. */
-    changeRequest: (id: Request["id"], change: (now: Request) => Partial<Request>) =>
-      store.transact(async (tx) => {
-        const now = await tx.requests.get(id);
-        if (now === null) throw new Error(`there is no request ${id}`);
-        await tx.requests.replace({ ...now, ...change(now), revision: now.revision + 1 }, now.revision);
-      }),
-  };
-}
+/** `depsOn`, with what a job that writes needs as well. */
+export const jobDeps = (store: Store, more: object = {}): Deps =>
+  depsOn(store, { config: { clusters: [] }, checkAuditWritable: () => null, ...more } as unknown as Partial<Deps>);
+
+/** As another replica would. */
+export const changeRequest = (store: Store, id: Request["id"], change: (now: Request) => Partial<Request>) =>
+  store.transact(async (tx) => {
+    const now = await tx.requests.get(id);
+    if (now === null) throw new Error(`there is no request ${id}`);
+    await tx.requests.replace({ ...now, ...change(now), revision: now.revision + 1 }, now.revision);
+  });

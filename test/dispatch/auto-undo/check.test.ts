@@ -7,7 +7,8 @@ import { checkUnchanged, checkUndoFits } from "../../../src/dispatch/auto-undo/c
 import { workloadStateOf } from "../../../src/kubernetes/workload-state.ts";
 import { codeOf, makePlan } from "../../approvals/make.ts";
 import { deploymentKind } from "../../store/samples.ts";
-import { forbidden, type Read, scriptedObject, unreachable } from "../scripted-object.ts";
+import { forbidden, unreachable } from "../execute/samples.ts";
+import { type Read, scriptedObject } from "../scripted-object.ts";
 
 const template = (image: string) => ({ spec: { containers: [{ name: "web", image }] } });
 

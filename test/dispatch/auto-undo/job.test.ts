@@ -15,9 +15,11 @@ import { workloadStateOf } from "../../../src/kubernetes/workload-state.ts";
 import { asker, verifying, written } from "../../approvals/fixtures.ts";
 import { codeOf, makePlan, makePolicy, makeRequirement, makeRule, minute, start, votes } from "../../approvals/make.ts";
 import { manualClock } from "../../store/samples.ts";
-import { forbidden, type Read, scriptedObject, sharedStore, unreachable } from "../scripted-object.ts";
+import { forbidden, unreachable } from "../execute/samples.ts";
+import { nextId, sharedStore } from "../on-store.ts";
+import { changeRequest, jobDeps, type Read, scriptedObject } from "../scripted-object.ts";
 
-const { store, depsWith, newId, changeRequest } = await sharedStore();
+const store = await sharedStore();
 
 const workload = { kind: "Deployment", metadata: { uid: "u1" }, spec: { replicas: 3 } };
 const scale = (replicas: number) => ({ kind: "Scale", spec: { replicas } });
@@ -36,7 +38,7 @@ const withStep = (state: StepRecord["state"]): Partial<Request> => ({
 
 /** A scale from 2 to 3 that has just made things worse. `observe` runs while its undo is planned again. */
 async function armed(over: Partial<Request> = {}, { deps: more = {}, live = workload as Read } = {}) {
-  const id = newId();
+  const id = nextId();
   const world = { back: 2, observe: async (): Promise<unknown> => ({}) };
   const preview = async () => scale(world.back);
   const planning = { preview, identity: async () => "uid", hide: <T>(shown: T) => shown };
@@ -45,7 +47,7 @@ async function armed(over: Partial<Request> = {}, { deps: more = {}, live = work
   const changes = objectChanges(plan.changes).map((change) => ({ ...change, before: scale(3) }));
   const decide = () => ({ ...plan, title: "Scale checkout to 2", changes });
   const action = { name: "scale", kind: "change", params: {}, needs: [], observe: () => world.observe(), decide };
-  const deps = depsWith({ clusters, verbs: new Map([["scale", action]]), ...more });
+  const deps = jobDeps(store, { clusters, verbs: new Map([["scale", action]]), ...more });
   const done = verifying();
   const input = { action, args: {}, commandContext: commandContextOfRequest(done, asker), digestKey: done.digestKey };
   const undo = await preparePlan(deps, { clusters } as never, input as never);
@@ -133,7 +135,7 @@ for (const [what, meanwhile] of [
 ] as const)
   test(`an undo that ${what} while it is planned is not requested`, async () => {
     const { id, world, request, autoUndo } = await armed();
-    world.observe = () => changeRequest(id, () => meanwhile);
+    world.observe = () => changeRequest(store, id, () => meanwhile);
     assert.equal(codeOf(await request()), "request-over");
     assert.notEqual((await autoUndo())?.state, "requested");
   });

@@ -9,10 +9,10 @@ import {
   conflict,
   creation,
   eviction,
-  forbidden,
   frozen,
   inRun,
   live,
+  refused,
   unanswered,
   unapproved,
   update,
@@ -22,7 +22,6 @@ import { endLease, halt, meanwhile, Stage, shutDown, summaryOf, takeOver, verbsP
 
 const unchanged = live(before);
 const throttled = { kind: "turned-away", afterMs: 1_000 } as const;
-const refused = { kind: "refused", refusal: forbidden } as const;
 
 for (const known of ["written", "found-done", "proposed"] as const)
   test(`a change that is recorded as ${known} is skipped, and the next one is sent`, async () => {

@@ -83,6 +83,7 @@ export const conflict: WriteOutcome = { kind: "stale", says: "the object has bee
 export const unreachable = refuse("cluster-unreachable", "The cluster does not answer.", "Try again in a moment.");
 export const forbidden = refuse("cluster-forbids", "The cluster forbids it.", "Ask its admin.");
 export const frozen = refuse("frozen", "Changes there are frozen.", "Until when: `/ops freezes`");
+export const refused: WriteOutcome = { kind: "refused", refusal: forbidden };
 
 /** Makes a request a step of a runbook. */
 export const inRun = { under: { request: requestId, met: null, step: "first", account: "runbooks" } };

@@ -8,25 +8,18 @@ import { refuse } from "../../../src/core/refusal.ts";
 import { stopSync } from "../../../src/dispatch/syncs/stop.ts";
 import { asker, verifying, written } from "../../approvals/fixtures.ts";
 import { start } from "../../approvals/make.ts";
-import {
-  lost,
-  noClusters,
-  refused,
-  type Script,
-  scriptedObject,
-  sharedStore,
-  stale,
-  unreachable,
-} from "../scripted-object.ts";
+import { conflict, refused, unanswered, unreachable } from "../execute/samples.ts";
+import { auditCodes, nextId, sharedStore } from "../on-store.ts";
+import { jobDeps, noClusters, type Script, scriptedObject } from "../scripted-object.ts";
 
-const { store, depsWith, newId, codesOf } = await sharedStore();
+const store = await sharedStore();
 
 const [fence, withdrawal] = [{ metadata: {} }, { operation: null }];
 const [poll, recheck] = [3_000, 15_000];
 
 /** A cancelled request that has started a sync for its commit, and its app in each state. */
 async function cancelled({ step = "written" as StepRecord["state"], isAnswered = true, keepsRights = true } = {}) {
-  const id = newId();
+  const id = nextId();
   const base = verifying();
   const commit = { syncs: [{ app: objectChanges(base.plan.changes)[0]?.object, isAnswered }] };
   const execution = {
@@ -44,8 +37,13 @@ async function cancelled({ step = "written" as StepRecord["state"], isAnswered =
   const terminating = { ...waiting, status: { operationState: { operation, phase: "Terminating" } } };
   async function stop(script: Script, more: object = {}) {
     const { clusters, writes } = scriptedObject(script);
-    const next = await stopSync(depsWith({ clusters, ...more }), { id, kind: "stop-sync", request: id, dueAt: start });
-    const codes = (await codesOf(id)).map((code) => code.replace("termination.", ""));
+    const next = await stopSync(jobDeps(store, { clusters, ...more }), {
+      id,
+      kind: "stop-sync",
+      request: id,
+      dueAt: start,
+    });
+    const codes = (await auditCodes(store, { id })).map((code) => code.replace("termination.", ""));
     return { againIn: next && next.againAt - start, writes: writes.map(({ body }) => body), codes };
   }
   return { idle, waiting, terminating, stop };
@@ -67,7 +65,7 @@ for (const [what, how] of [
   });
 
 test("a sync that lands before its fence is withdrawn", async () => {
-  for (const outcome of [stale, lost]) {
+  for (const outcome of [conflict, unanswered]) {
     const { idle, waiting, stop } = await cancelled({ step: "unknown" });
     const seen = await stop({ reads: [idle, waiting], outcomes: [outcome] });
     assert.deepEqual(seen, { againIn: poll, writes: [fence, withdrawal], codes: ["intended"] });
@@ -90,7 +88,10 @@ test("people are told at once when the cluster refuses the withdrawal, or can't 
 
 test("a withdrawal is sent again only if it was stale, and a stopped sync is checked once more", async () => {
   const { idle, waiting, stop } = await cancelled();
-  assert.deepEqual((await stop({ reads: [waiting], outcomes: [stale, lost] })).writes, [withdrawal, withdrawal]);
+  assert.deepEqual((await stop({ reads: [waiting], outcomes: [conflict, unanswered] })).writes, [
+    withdrawal,
+    withdrawal,
+  ]);
   assert.deepEqual(await stop({ reads: [idle] }), { againIn: recheck, writes: [], codes: ["intended", "ended"] });
 });
 
@@ -114,8 +115,8 @@ test("people are told when the cluster of a sync is no longer configured", async
 });
 
 test("the job ends if its request is no longer stored, or has started no sync", async () => {
-  const id = newId();
-  const stop = () => stopSync(depsWith({}), { id, kind: "stop-sync", request: id, dueAt: start });
+  const id = nextId();
+  const stop = () => stopSync(jobDeps(store), { id, kind: "stop-sync", request: id, dueAt: start });
   assert.equal(await stop(), undefined);
   await store.transact((tx) => tx.requests.insert({ ...verifying(), id }));
   assert.equal(await stop(), undefined);

@@ -4,10 +4,12 @@ import { test } from "node:test";
 import type { TemporaryChange } from "../../../src/core/records/temporary-change.ts";
 import { undoTemporaryChange, watchTemporaryChange } from "../../../src/dispatch/temporary/undo.ts";
 import { start } from "../../approvals/make.ts";
-import { lost, refused, type Script, scriptedObject, sharedStore, stale, unreachable } from "../scripted-object.ts";
+import { conflict, refused, unanswered, unreachable } from "../execute/samples.ts";
+import { nextId, sharedStore } from "../on-store.ts";
+import { jobDeps, type Script, scriptedObject } from "../scripted-object.ts";
 import { sampleTemporaryChange } from "./samples.ts";
 
-const { store, depsWith, newId } = await sharedStore();
+const store = await sharedStore();
 
 const holding = (suspend: boolean | string, uid = "u1") => ({ metadata: { uid }, spec: { suspend } });
 const [during, before] = [holding(true), holding(false)];
@@ -15,17 +17,17 @@ const [undo, fence] = [{ spec: { suspend: false } }, { metadata: {} }];
 
 /** How it ends, or what people are told instead, and then the body of each write. */
 async function run(script: Script, over: Partial<TemporaryChange> = {}, work = undoTemporaryChange) {
-  const temporary = sampleTemporaryChange(newId(), { ending: { at: start, why: "The time is over." }, ...over });
+  const temporary = sampleTemporaryChange(nextId(), { ending: { at: start, why: "The time is over." }, ...over });
   await store.transact((tx) => tx.temporaryChanges.put(temporary));
   const { clusters, writes } = scriptedObject(script);
-  await work(depsWith({ clusters }), temporary);
+  await work(jobDeps(store, { clusters }), temporary);
   const now = await store.temporaryChanges.get(temporary.id);
   return [now?.outcome?.kind ?? now?.trouble?.says ?? "open", ...writes.map(({ body }) => body)];
 }
 
 test("an undo is done only once it is read back", async () => {
   assert.deepEqual(await run({ reads: [during, before] }), ["undone", undo]);
-  assert.deepEqual(await run({ reads: [during, during, before], outcomes: [stale] }), ["undone", undo, undo]);
+  assert.deepEqual(await run({ reads: [during, during, before], outcomes: [conflict] }), ["undone", undo, undo]);
 });
 
 test("a change that may still be on its way is fenced once, and then counts as never made", async () => {
@@ -33,7 +35,7 @@ test("a change that may still be on its way is fenced once, and then counts as n
 });
 
 test("a change that lands before its fence is undone", async () => {
-  for (const outcome of [stale, lost]) {
+  for (const outcome of [conflict, unanswered]) {
     const script = { reads: [before, during, before], outcomes: [outcome] };
     assert.deepEqual(await run(script, { write: "unsure" }), ["undone", fence, undo]);
   }

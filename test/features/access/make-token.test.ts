@@ -8,17 +8,19 @@ import type { ExecutionContext } from "../../../src/dispatch/handling.ts";
 import { makeTokenFirst } from "../../../src/features/access/make-token.ts";
 import { executing, held } from "../../approvals/fixtures.ts";
 import { minute, start } from "../../approvals/make.ts";
-import { forbidden, type Read, scriptedObject, sharedStore } from "../../dispatch/scripted-object.ts";
+import { forbidden } from "../../dispatch/execute/samples.ts";
+import { nextId, sharedStore } from "../../dispatch/on-store.ts";
+import { changeRequest, jobDeps, type Read, scriptedObject } from "../../dispatch/scripted-object.ts";
 import { sampleGrant } from "../../store/samples.ts";
 
-const { store, depsWith, newId, changeRequest } = await sharedStore();
+const store = await sharedStore();
 
 const lengthMs = 60 * minute;
 const issued = { token: "t", server: "https://cluster.example.test", certificateAuthority: null };
 
 /** A request for a token grant, right before its binding. */
 async function beforeBinding(credential = "token") {
-  const id = newId();
+  const id = nextId();
   const base = executing();
   const changes = ["ServiceAccount", "Secret", "RoleBinding"].flatMap((kind) =>
     objectChanges(base.plan.changes).map((one) => ({
@@ -46,7 +48,7 @@ async function beforeBinding(credential = "token") {
       return world.refusal ?? { ...issued, expiresAt: start + lengthMs };
     };
     const { clusters } = scriptedObject({ reads: [world.secret], more: { tokenFor } });
-    const acting = { deps: depsWith({ checkChangesAllowed: () => world.locked }), clusters } as ExecutionContext;
+    const acting = { deps: jobDeps(store, { checkChangesAllowed: () => world.locked }), clusters } as ExecutionContext;
     const cutShort = await makeTokenFirst(acting, request, { index, holder: held, isResumed });
     const storedUntil = await store.grantTokens.expiresAt(id);
     return { asked, storedUntil, says: cutShort && `${cutShort.kind}: ${cutShort.says}` };
@@ -95,7 +97,7 @@ for (const [what, trouble, asked, why] of [
 
 test("a runner that has lost its request asks for no token", async () => {
   const { id, make } = await beforeBinding();
-  await changeRequest(id, takenOver);
+  await changeRequest(store, id, takenOver);
   const { asked, says } = await make();
   assert.equal(asked, 0);
   assert.match(says ?? "", /^lost: /);
@@ -107,7 +109,7 @@ for (const [what, change] of [
 ] as const)
   test(`a token is not stored if its request ${what} while it is made`, async () => {
     const { id, world, make } = await beforeBinding();
-    world.whileMade = () => changeRequest(id, change);
+    world.whileMade = () => changeRequest(store, id, change);
     const { says, ...rest } = await make();
     assert.deepEqual(rest, { asked: 1, storedUntil: null });
     assert.match(says ?? "", /^lost: /);

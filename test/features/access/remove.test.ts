@@ -7,13 +7,15 @@ import { type Refusal, refuse } from "../../../src/core/refusal.ts";
 import { removeGrant } from "../../../src/features/access/remove.ts";
 import { executing } from "../../approvals/fixtures.ts";
 import { makePlan } from "../../approvals/make.ts";
-import { noClusters, type Read, scriptedObject, sharedStore, unreachable } from "../../dispatch/scripted-object.ts";
+import { unreachable } from "../../dispatch/execute/samples.ts";
+import { nextId, sharedStore } from "../../dispatch/on-store.ts";
+import { jobDeps, noClusters, type Read, scriptedObject } from "../../dispatch/scripted-object.ts";
 import { sampleGrant } from "../../store/samples.ts";
 import { FakeAccessTarget } from "../../support/fake-access-target.ts";
 
-const { store, depsWith, newId } = await sharedStore();
+const store = await sharedStore();
 
-const id = newId();
+const id = nextId();
 const name = `countersign-grant-${id}`;
 const objects = objectChanges(makePlan("one").changes).map(({ object }) => ({ ...object, name }));
 const probe = { cluster: "production", subject: { user: "bo" }, access: { verb: "get", resource: "pods" } } as never;
@@ -23,7 +25,7 @@ type Answer = { readonly allowed: boolean; readonly reason: string } | Refusal;
 
 async function remove(reads: readonly Read[], { answer = { allowed: false, reason: "" } as Answer, deps = {} } = {}) {
   const { clusters, writes } = scriptedObject({ reads, more: { mayDo: async () => answer } });
-  const { kind, says } = await removeGrant(depsWith({ clusters, ...deps }), sampleGrant({ id, objects, probe }));
+  const { kind, says } = await removeGrant(jobDeps(store, { clusters, ...deps }), sampleGrant({ id, objects, probe }));
   return `${writes.length} deleted, ${kind}: ${says}`;
 }
 
@@ -64,7 +66,7 @@ test("access that the holder also has in another way is named", async () => {
 
 /** A membership that is ending. `other`: how a second grant of it stands. */
 async function member(other?: Grant["state"]) {
-  const [own, second] = [newId(), newId()];
+  const [own, second] = [nextId(), nextId()];
   const membership = { target: "github", role: `team-${own}`, member: { id: "gh-bo", name: "bo" } };
   const target = new FakeAccessTarget();
   target.members.add(`${membership.role} gh-bo`);
@@ -74,7 +76,7 @@ async function member(other?: Grant["state"]) {
       await tx.grants.insert(sampleGrant({ id: second, state: other, membership }));
     });
   async function end(): Promise<string> {
-    const deps = depsWith({ accessTargets: { get: () => target } });
+    const deps = jobDeps(store, { accessTargets: { get: () => target } });
     const { kind, says } = await removeGrant(deps, sampleGrant({ id: own, state: "ending", membership }));
     return `${target.calls.length} removed, ${kind}: ${says}`;
   }
@@ -116,6 +118,9 @@ test("a membership that can't be read, before or after its removal, is not gone"
 
 test("a membership in a system that is no longer configured is not gone", async () => {
   const membership = { target: "github", role: "team", member: { id: "gh-bo", name: "bo" } };
-  const removal = await removeGrant(depsWith({ accessTargets: { get: () => null } }), sampleGrant({ membership }));
+  const removal = await removeGrant(
+    jobDeps(store, { accessTargets: { get: () => null } }),
+    sampleGrant({ membership }),
+  );
   assert.deepEqual(removal, { kind: "not-yet", says: "The system “github” is not configured." });
 });

@@ -8,11 +8,13 @@ import { type Refusal, refuse } from "../../../src/core/refusal.ts";
 import { advanceCanary } from "../../../src/features/canary/advance.ts";
 import { asker, verifying } from "../../approvals/fixtures.ts";
 import { makePolicy, makeRule, minute, start } from "../../approvals/make.ts";
-import { type Read, scriptedObject, sharedStore, unreachable } from "../../dispatch/scripted-object.ts";
+import { unreachable } from "../../dispatch/execute/samples.ts";
+import { auditCodes, nextId, sharedStore } from "../../dispatch/on-store.ts";
+import { jobDeps, type Read, scriptedObject } from "../../dispatch/scripted-object.ts";
 import { sampleTemporaryChange } from "../../dispatch/temporary/samples.ts";
 import { deploymentKind } from "../../store/samples.ts";
 
-const { store, depsWith, newId, codesOf } = await sharedStore();
+const store = await sharedStore();
 
 const split = (percent: number) => [{ old: 100 - percent, new: percent }];
 
@@ -39,7 +41,7 @@ const nothing = async (): Promise<unknown> => undefined;
 
 /** A canary whose first step has had its time, and will pass. */
 async function due(over: Partial<TemporaryChange> = {}) {
-  const id = newId();
+  const id = nextId();
   const temporary = sampleTemporaryChange(id, { canary, course, before: split(0), during: split(10), ...over });
   const put = (more: Partial<TemporaryChange>) =>
     store.transact((tx) => tx.temporaryChanges.put({ ...temporary, ...more }));
@@ -71,11 +73,18 @@ async function due(over: Partial<TemporaryChange> = {}) {
     const gauges = () => [{ key: "metrics", system: "prometheus", clusters: [], gauge: { served } }];
     const verbs = new Map([["rollback", { name: "rollback", kind: "change", params: {} }]]);
     const checkChangesAllowed = () => world.locked;
-    const deps = depsWith({ clusters, systems: { gauges }, verbs, people: { person }, policy, checkChangesAllowed });
+    const deps = jobDeps(store, {
+      clusters,
+      systems: { gauges },
+      verbs,
+      people: { person },
+      policy,
+      checkChangesAllowed,
+    });
     await advanceCanary(deps, temporary);
     const now = await store.temporaryChanges.get(id);
     const end = now?.outcome?.kind ?? now?.ending?.why ?? null;
-    return { writes: writes.length, codes: await codesOf(id), step: now?.course?.step, end };
+    return { writes: writes.length, codes: await auditCodes(store, { id }), step: now?.course?.step, end };
   }
   return { world, put, advance, stored: () => store.temporaryChanges.get(id) };
 }
