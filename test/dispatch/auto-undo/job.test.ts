@@ -73,8 +73,8 @@ async function armed(over: Partial<Request> = {}, { deps: more = {}, live = work
     autoUndo,
     request: () => requestUndo(handling, change, { why: "Pods restart.", until: start + minute }),
     /** Runs the job once, and says how the undo stands then. */
-    async look(): Promise<string> {
-      const next = await advanceAutoUndo(handling, { id, kind: "auto-undo", request: id, dueAt: start } as never);
+    async look(dueAt = start): Promise<string> {
+      const next = await advanceAutoUndo(handling, { id, kind: "auto-undo", request: id, dueAt } as never);
       const now = await autoUndo();
       return `${next === undefined ? "ends" : "waits"}, ${now?.state}${now && "says" in now ? `: ${now.says}` : ""}`;
     },
@@ -123,6 +123,26 @@ test("the job of an undo that was called off ends", async () => {
 test("an undo is tried again while the cluster is away, and given up when the cluster forbids it", async () => {
   assert.equal(await lookAt({}, { live: unreachable }), "waits, armed");
   assert.match(await lookAt({}, { live: forbidden }), /^ends, not-undone: .*NOT undone: The cluster forbids it/);
+});
+
+test("an undo that is called off while its last attempt fails keeps the reason", async () => {
+  const { id, world, look } = await armed();
+  world.observe = () => changeRequest(store, id, () => ({ autoUndo: calledOff })).then(() => forbidden);
+  assert.equal(await look(), `ends, not-undone: ${calledOff.says}`);
+});
+
+test("among replicas, the check of a change that has ended is queued again every half minute", async () => {
+  const halfMinute = (Math.floor(start / 30_000) + 1) * 30_000;
+  async function isQueued({ over = {} as Partial<Request>, now = halfMinute, exclusive = false }): Promise<boolean> {
+    const deps = { clock: manualClock(now), store: { ...store, exclusive } };
+    const { id, look } = await armed({ ...checked({ kind: "same" }), ...over }, { deps });
+    assert.equal(await look(now), "waits, armed");
+    return (await store.jobs.due(now, 1_000)).some((job) => job.request === id && job.kind === "after-change");
+  }
+  assert.equal(await isQueued({}), true);
+  assert.equal(await isQueued({ now: halfMinute + 10_000 }), false);
+  assert.equal(await isQueued({ over: { state: "verifying", endedAt: null } }), false);
+  assert.equal(await isQueued({ exclusive: true }), false);
 });
 
 test("an undo that was called off is not requested", async () => {

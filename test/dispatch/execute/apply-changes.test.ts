@@ -179,3 +179,10 @@ test("after a conflict, a change that means something else is not sent", async (
   assert.match(summaryOf(await at.apply()), /^failed: .*changed after the approval/);
   assert.deepEqual([at.steps, at.sent], [["refused"], []]);
 });
+
+test("no change is sent after one that was stored with other values than the approved ones", async () => {
+  const altered = { kind: "written", stored: live(unapproved), auditId: null } as const;
+  const at = new Stage({ changes: [update, creation], reads: [unchanged], writes: [altered] });
+  assert.match(summaryOf(await at.apply()), /^failed: .*a webhook or another writer changed data\.level/);
+  assert.deepEqual(at.steps, ["changed"]);
+});

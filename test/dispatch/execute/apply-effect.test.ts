@@ -72,6 +72,22 @@ test("a call without an answer is found done by a second look", async () => {
   assert.deepEqual(at.steps, ["found-done"]);
 });
 
+for (const state of ["stays", { stays: "it was there before" }] as const)
+  test(`an interrupted call is found done, not written, if the system says ${JSON.stringify(state)}`, async () => {
+    const at = staged({ known: "intended", looks: [state] });
+    assert.equal(summaryOf(await at.apply()), "all-written");
+    assert.deepEqual(at.steps, ["found-done"]);
+  });
+
+test("a first call waits only while the system is still moving", async () => {
+  for (const isMoving of [true, false]) {
+    const at = staged({ looks: ["undone"], sends: [{ kind: "done" }], effect: { isMoving: async () => isMoving } });
+    const began = at.now;
+    assert.equal(summaryOf(await at.apply()), "all-written");
+    assert.equal(at.now > began, isMoving);
+  }
+});
+
 test("a call that nothing can read back is not repeated after it got no answer", async () => {
   const at = staged({ changes: [call], looks: ["undone", "undone"], sends: [unanswered] });
   assert.match(summaryOf(await at.apply()), /^unknown: .*: no answer\. Check it/);

@@ -64,6 +64,15 @@ for (const [phases, kind] of [
     assert.equal((await inspectRelease(helmWith([head(4, requestId)], phases), tests, requestId)).kind, kind);
   });
 
+test("a hook that is no test does not count among the tests", async () => {
+  const hooks = [
+    { events: ["test"], phase: "Succeeded" },
+    { events: ["post-upgrade"], phase: "Failed" },
+  ];
+  const helm = { ...helmWith([head(4, requestId)]), content: async () => ({ hooks }) as unknown as ReleaseContent };
+  assert.equal((await inspectRelease(helm, tests, requestId)).kind, "done");
+});
+
 test("an interrupted run that stored its revision is not repeated", async () => {
   const at = staged(helmWith([head(5, requestId)]), { known: "intended" });
   assert.equal(summaryOf(await at.apply()), "all-written");

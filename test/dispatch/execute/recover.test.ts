@@ -9,6 +9,7 @@ import type { People } from "../../../src/core/ports/people.ts";
 import type { BreakGlass } from "../../../src/core/records/break-glass.ts";
 import type { CommitChange } from "../../../src/core/records/git.ts";
 import { type Refusal, refuse } from "../../../src/core/refusal.ts";
+import type { Deps } from "../../../src/dispatch/deps.ts";
 import { checkStillAllowed, recover } from "../../../src/dispatch/execute/recover.ts";
 import { ann, asker, everyone, executing } from "../../approvals/fixtures.ts";
 import { codeOf, makeMatch, makePolicy, makeRequirement, makeRule, start, votes } from "../../approvals/make.ts";
@@ -93,6 +94,21 @@ test("a request that was being verified is only watched again, as the requester"
   await recover({ ...at.acting, deps }, at.stored.id, () => false);
   await settled();
   assert.deepEqual([at.stored.state, at.stored.says], ["done", "It is gone."]);
+});
+
+test("recovery ends the watch of another request only for the undo of that request", async () => {
+  const watched = { ...executing(), id: "r-0000002" as RequestId, state: "verifying" } as const;
+  const verbs = new Map([["rollback", { name: "rollback", kind: "change", stops: true }]]) as unknown as Deps["verbs"];
+  const undo = { undoes: { request: watched.id, why: "Pods restart." } as never };
+  for (const [request, state] of [
+    [{}, "verifying"],
+    [undo, "superseded"],
+  ] as const) {
+    const at = interrupted({ known: "written", request, others: [watched], deps: { verbs } });
+    await run(at);
+    await settled();
+    assert.equal(at.others[0]?.state, state);
+  }
 });
 
 test("cached identities are dropped only for a request that may still write", async () => {

@@ -26,6 +26,8 @@ export interface Script {
   readonly known?: StepRecord["state"];
   readonly request?: Partial<Request>;
   readonly plan?: Partial<Plan>;
+  /** Further requests in the store. */
+  readonly others?: readonly Request[];
   readonly deps?: Partial<Deps>;
   /** The cluster's answers in order. A call beyond them fails the test. */
   readonly reads?: readonly Scripted<KubeObject | null | Refusal>[];
@@ -44,6 +46,7 @@ export function verbsPlanning(changes: readonly PlannedChange[]): Deps["verbs"] 
 export class Stage {
   /** The request as the store has it. */
   stored: Request;
+  others: readonly Request[];
   now = start;
   isLeaving = false;
   /** The writes to the cluster: `fence`, or the method of the approved call. */
@@ -51,6 +54,8 @@ export class Stage {
   readonly callers: Caller[] = [];
   /** The keys of the messages that were queued. */
   readonly posted: string[] = [];
+  /** The kinds of the jobs that were queued. */
+  readonly jobs: string[] = [];
   readonly settings = new Map<string, Json>();
   readonly acting: ExecutionContext;
   /** Runs after each transaction. */
@@ -67,6 +72,7 @@ export class Stage {
       execution: { ...execution, steps: known === undefined ? [] : [{ ...step, state: known }] },
       ...script.request,
     };
+    this.others = script.others ?? [];
     const cluster = this.#cluster(script);
     const clusters = { all: () => [], get: () => cluster };
     const as = (caller: Caller) => {
@@ -124,17 +130,19 @@ export class Stage {
     const ignore = async () => undefined;
     const tx = {
       requests: {
-        get: async (id: string) => (id === this.stored.id ? this.stored : null),
-        list: async () => [],
+        get: async (id: string) => [this.stored, ...this.others].find((one) => one.id === id) ?? null,
+        list: async ({ states }: { readonly states?: readonly string[] }) =>
+          this.others.filter(({ state }) => states?.includes(state) ?? true),
         replace: async (next: Request) => {
-          this.stored = next;
+          if (next.id === this.stored.id) this.stored = next;
+          this.others = this.others.map((one) => (one.id === next.id ? next : one));
           return true;
         },
       },
       settings: { get: async (name: string) => this.settings.get(name) ?? null },
       audit: { append: async (event: AuditEvent) => ({ ...event, seq: 1, at: this.now, hash: "" }) },
       outbox: { put: async ({ key }: { readonly key: string }) => this.posted.push(key) },
-      jobs: { put: ignore, drop: ignore },
+      jobs: { put: async ({ kind }: { readonly kind: string }) => this.jobs.push(kind), drop: ignore },
       locks: { free: ignore },
     };
     return { ...tx, transact: (work: (given: typeof tx) => Promise<unknown>) => work(tx).finally(this.afterCommit) };

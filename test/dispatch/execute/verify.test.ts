@@ -1,8 +1,10 @@
 // Tests who judges each kind of goal, and when the end of a watch ends its request.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { RequestId } from "../../../src/core/ids.ts";
 import type { Json } from "../../../src/core/json/json.ts";
 import type { Cluster, GoalOutcome } from "../../../src/core/ports/clusters.ts";
+import { noSystems } from "../../../src/core/ports/systems.ts";
 import type { Goal } from "../../../src/core/records/plan.ts";
 import {
   handOverWatchers,
@@ -40,6 +42,43 @@ for (const [kind, end] of [
   test(`a goal that is ${kind} ends its request as ${end.split(":")[0]}`, async () => {
     assert.equal(await watch(written(gone, { cluster: { follow: async () => ({ kind, says: "So it is." }) } })), end);
   });
+
+for (const [kind, jobs] of [
+  ["reached", ["follow-up", "mark", "duplicates"]],
+  ["failed", []],
+  ["aborted", []],
+] as const)
+  test(`a goal that is ${kind} is followed by ${jobs.join(", ") || "no job"}`, async () => {
+    const { stored } = written(gone);
+    const at = written(gone, {
+      plan: { goals: [gone], followUp: stored.invocation },
+      others: [{ ...stored, id: "r-0000002" as RequestId, state: "pending" }],
+      deps: { systems: { ...noSystems, marks: () => [{} as never] } },
+      cluster: { follow: async () => ({ kind, says: "So it is." }) },
+    });
+    await watch(at);
+    assert.deepEqual(
+      at.jobs.filter((job) => job !== "recover"),
+      jobs,
+    );
+  });
+
+test("a request without a follow-up gets no job for one", async () => {
+  const at = written(gone);
+  assert.match(await watch(at), /^done/);
+  assert.ok(!at.jobs.includes("follow-up"));
+});
+
+test("progress is shown while another goal has reported none yet", async () => {
+  const follow: Cluster["follow"] = (goal, signal, progress) => {
+    if (goal === gone) progress({ done: 1, total: 2, says: "1 of 2 pods are gone" });
+    return untilStopped(goal, signal, progress);
+  };
+  const at = written(gone, { plan: { goals: [gone, { ...gone }] }, cluster: { follow } });
+  await watch(at);
+  assert.equal(at.posted.length, 1);
+  await handOverWatchers(at.acting.watchers);
+});
 
 test("a watch that is stopped records no end", async () => {
   const at = written(gone, { cluster: { follow: untilStopped } });

@@ -5,7 +5,12 @@ import { type KubeObject, pathOf, requestAnnotation } from "../../../src/core/ku
 import type { Cluster, WriteOutcome } from "../../../src/core/ports/clusters.ts";
 import type { PreviewedChange } from "../../../src/core/records/object-change.ts";
 import type { Refusal } from "../../../src/core/refusal.ts";
-import { mayBeOverwritten, showsDone, writeChange } from "../../../src/dispatch/execute/write-change.ts";
+import {
+  mayBeOverwritten,
+  pathsChangedSince,
+  showsDone,
+  writeChange,
+} from "../../../src/dispatch/execute/write-change.ts";
 import { requestId } from "../../approvals/make.ts";
 import {
   after,
@@ -20,22 +25,28 @@ import {
   object,
   unapproved,
   update,
+  withData,
 } from "./samples.ts";
 
 interface Answers {
   /** Absent: no write may be sent. */
   readonly write?: WriteOutcome;
   readonly check?: Refusal;
+  readonly unstablePaths?: readonly string[];
 }
 
-function send(change: PreviewedChange, fresh: KubeObject | null | Refusal, { write, check }: Answers = {}) {
+function send(
+  change: PreviewedChange,
+  fresh: KubeObject | null | Refusal,
+  { write, check, unstablePaths = [] }: Answers = {},
+) {
   const cluster = { readToWrite: async () => fresh, write: async () => write ?? assert.fail("it was sent") };
   return writeChange({
     cluster: cluster as unknown as Cluster,
     change,
     requestId,
     deadlineMs: 1_000,
-    unstablePaths: [],
+    unstablePaths,
     checkBeforeSend: async () => check ?? null,
   });
 }
@@ -107,4 +118,28 @@ test("only a patch of the status may have been overwritten by a controller, and 
   assert.equal(mayBeOverwritten(ofStatus, live(before)), true);
   assert.equal(mayBeOverwritten(ofStatus, null), false);
   assert.equal(mayBeOverwritten(plain, live(before)), false);
+});
+
+const withoutResult = { ...update, after: null };
+
+for (const [what, change, stored, unstablePaths, kind] of [
+  ["has other values than the approved ones", update, live(unapproved), [], "changed"],
+  ["differs only in an unstable path", update, live(unapproved), ["data.level"], "written"],
+  ["holds no object", update, null, [], "written"],
+  ["has no approved result to be compared with", withoutResult, live(after), [], "written"],
+] as const)
+  test(`a call counts as ${kind} if its answer ${what}`, async () => {
+    const write = { kind: "written", stored, auditId: null } as const;
+    assert.equal((await send(change, live(before), { write, unstablePaths })).kind, kind);
+  });
+
+test("only a field that the call sets, and that is not unstable, counts as changed since", () => {
+  const found = live(withData({ level: "trace", format: "json" }));
+  assert.deepEqual(pathsChangedSince(update, found, []), ["data.level"]);
+  assert.deepEqual(pathsChangedSince(update, found, ["data.level"]), []);
+});
+
+test("no field counts as changed since if the object or the approved result is missing", () => {
+  assert.deepEqual(pathsChangedSince(creation, null, []), []);
+  assert.deepEqual(pathsChangedSince(withoutResult, live(after), []), []);
 });

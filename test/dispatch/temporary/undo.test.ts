@@ -62,3 +62,8 @@ test("a change is watched only once it is known to be written", async () => {
 test("a change ends before its time when its object is deleted", async () => {
   assert.deepEqual(await run({ reads: [null] }, { ending: null }, watchTemporaryChange), ["gone"]);
 });
+
+test("a watched change stays open while it is in place, or can't be read", async () => {
+  for (const read of [during, unreachable])
+    assert.deepEqual(await run({ reads: [read] }, { ending: null }, watchTemporaryChange), ["open"]);
+});

@@ -7,7 +7,7 @@ import { type Refusal, refuse } from "../../../src/core/refusal.ts";
 import { removeGrant } from "../../../src/features/access/remove.ts";
 import { executing } from "../../approvals/fixtures.ts";
 import { makePlan } from "../../approvals/make.ts";
-import { unreachable } from "../../dispatch/execute/samples.ts";
+import { refused, unanswered, unreachable } from "../../dispatch/execute/samples.ts";
 import { nextId, sharedStore } from "../../dispatch/on-store.ts";
 import { jobDeps, noClusters, type Read, scriptedObject } from "../../dispatch/scripted-object.ts";
 import { sampleGrant } from "../../store/samples.ts";
@@ -80,7 +80,7 @@ async function member(other?: Grant["state"]) {
     const { kind, says } = await removeGrant(deps, sampleGrant({ id: own, state: "ending", membership }));
     return `${target.calls.length} removed, ${kind}: ${says}`;
   }
-  return { target, end };
+  return { own, target, end };
 }
 
 test("a membership is removed once, and read back", async () => {
@@ -123,4 +123,23 @@ test("a membership in a system that is no longer configured is not gone", async 
     sampleGrant({ membership }),
   );
   assert.deepEqual(removal, { kind: "not-yet", says: "The system “github” is not configured." });
+});
+
+const failedWrites = async (request: Grant["id"]) =>
+  (await store.audit.list({ request, code: "write.failed", limit: 10 })).map(({ outcome }) => outcome);
+
+test("the audit log tells a removal that was refused from one without an answer", async () => {
+  for (const [outcome, answer, recorded] of [
+    [refused, "refused", "refused"],
+    [unanswered, "lost-before", "failed"],
+  ] as const) {
+    const grant = sampleGrant({ id: nextId(), objects, probe });
+    const { clusters } = scriptedObject({ reads: [binding], outcomes: [outcome] });
+    await removeGrant(jobDeps(store, { clusters }), grant);
+    assert.deepEqual(await failedWrites(grant.id), [recorded]);
+    const { own, target, end } = await member();
+    target.next.push(answer);
+    await end();
+    assert.deepEqual(await failedWrites(own), [recorded]);
+  }
 });

@@ -2,13 +2,14 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";
+import type { WriteOutcome } from "../../../src/core/ports/clusters.ts";
 import type { CanaryProgress } from "../../../src/core/records/canary.ts";
 import type { TemporaryChange } from "../../../src/core/records/temporary-change.ts";
 import { type Refusal, refuse } from "../../../src/core/refusal.ts";
 import { advanceCanary } from "../../../src/features/canary/advance.ts";
 import { asker, verifying } from "../../approvals/fixtures.ts";
 import { makePolicy, makeRule, minute, start } from "../../approvals/make.ts";
-import { unreachable } from "../../dispatch/execute/samples.ts";
+import { conflict, unanswered, unreachable } from "../../dispatch/execute/samples.ts";
 import { auditCodes, nextId, sharedStore } from "../../dispatch/on-store.ts";
 import { jobDeps, type Read, scriptedObject } from "../../dispatch/scripted-object.ts";
 import { sampleTemporaryChange } from "../../dispatch/temporary/samples.ts";
@@ -50,6 +51,7 @@ async function due(over: Partial<TemporaryChange> = {}) {
   const world = {
     live: route(10) as Read,
     served: { count: 1_000, errors: 0 },
+    outcomes: [] as readonly WriteOutcome[],
     readyReplicas: 1,
     locked: null as Refusal | null,
     whileMeasured: nothing,
@@ -69,7 +71,7 @@ async function due(over: Partial<TemporaryChange> = {}) {
   async function advance() {
     const read = async () => ({ metadata: { uid: "u2" }, status: { readyReplicas: world.readyReplicas } });
     const more = { read, kindOfManifest: async () => deploymentKind };
-    const { clusters, writes } = scriptedObject({ reads: [world.live], more });
+    const { clusters, writes } = scriptedObject({ reads: [world.live], outcomes: world.outcomes, more });
     const gauges = () => [{ key: "metrics", system: "prometheus", clusters: [], gauge: { served } }];
     const verbs = new Map([["rollback", { name: "rollback", kind: "change", params: {} }]]);
     const checkChangesAllowed = () => world.locked;
@@ -177,4 +179,20 @@ test("a canary whose weights somebody has set writes no further step", async () 
 
 test("the first step begins without a write, since the request has written it", async () => {
   assert.deepEqual(await (await due({ course: undefined as never })).advance(), stays);
+});
+
+test("a step does not begin until the cluster's answer shows its weights", async () => {
+  for (const outcome of [conflict, unanswered, { kind: "written", stored: route(33), auditId: null } as const]) {
+    const { world, advance } = await due();
+    world.outcomes = [outcome];
+    assert.deepEqual(await advance(), { ...stays, writes: 1, codes: ["canary.step"] });
+  }
+});
+
+test("of 400 readings, every second one is dropped", async () => {
+  const readings = Array.from({ length: 400 }, (_, index) => ({ at: began + index, percent: 10, errors: 0 }));
+  const { advance, stored } = await due({ course: { ...course, readings } });
+  await advance();
+  const kept = (await stored())?.course?.readings ?? [];
+  assert.deepEqual([kept.length, kept[1]?.at, kept.at(-1)?.at], [201, began + 2, start]);
 });

@@ -1,2 +1,4 @@
 src/dispatch/execute/write-change.ts:
   'showsDone: live === null': The next operand gives the same answer. A missing object has the empty uid, and a deletion always names the uid of an object that was read.
+  'pathsChangedSince: change.operation === "delete"': The last operand gives the same answer. The preview of a deletion always sets `after` to null.
+  'unapprovedPaths: change.operation === "delete"': The last operand gives the same answer. The preview of a deletion always sets `after` to null.
