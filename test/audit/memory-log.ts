@@ -12,9 +12,11 @@ interface Stored {
   readonly lines: readonly string[];
   readonly notes?: readonly string[];
   readonly settings?: Readonly<Record<string, Json>>;
+  /** A person accepts a fork. This runs at that moment, with the log's lines. */
+  readonly onAccept?: (lines: string[]) => void;
 }
 
-/** The checkpointer is not started yet. Nobody accepts a fork. */
+/** The checkpointer is not started yet. By default nobody accepts a fork. */
 export function memoryLog(t: TestContext, stored: Stored) {
   const [lines, notes] = [[...stored.lines], [...(stored.notes ?? [])]];
   const settings = new Map(Object.entries(stored.settings ?? {}));
@@ -28,10 +30,18 @@ export function memoryLog(t: TestContext, stored: Stored) {
     if (afterSeq === -1) seen.readsFromStart += 1;
     return lines.slice(afterSeq + 1, afterSeq + 1 + limit).map((line, index) => ({ seq: afterSeq + 1 + index, line }));
   };
+  const cards = { areForgotten: false };
+  const outbox = { forgetCards: async () => Object.assign(cards, { areForgotten: true }) };
+  const take = async () => {
+    if (stored.onAccept === undefined) return null;
+    stored.onAccept(lines);
+    notes.length = 0;
+    return "abandoned";
+  };
   const store = {
     audit: { lines: read, head: async () => head() },
     settings: { get: async (name: string) => settings.get(name) ?? null },
-    transact: async (work: (tx: object) => unknown) => work({ audit: { append }, settings }),
+    transact: async (work: (tx: object) => unknown) => work({ audit: { append }, settings, outbox }),
   };
   const clock = new HandClock();
   const checkpointer = new Checkpointer({
@@ -41,7 +51,7 @@ export function memoryLog(t: TestContext, stored: Stored) {
       latest: async () => notes.at(-1) ?? null,
       keep: async (note: string) => notes.push(note),
     } as never,
-    acceptance: { hint: () => "Tell the bot's admin.", take: async () => null },
+    acceptance: { hint: () => "Tell the bot's admin.", take },
     clock,
     log: { debug() {}, info() {}, warn: (message) => void seen.warnings.push(message), error() {} },
     tell: async () => undefined,
@@ -56,5 +66,5 @@ export function memoryLog(t: TestContext, stored: Stored) {
       clock.advance(pause);
     }
   };
-  return { checkpointer, lines, notes, seen, finishReading };
+  return { checkpointer, lines, notes, cards, seen, finishReading };
 }

@@ -14,6 +14,7 @@ type Answers = readonly (Answer | NoAnswer)[];
 
 const answer = (status: number, body?: Json): Answer => ({ kind: "answer", status, body, text: "", header: () => "" });
 const failure = (status: number, message = "no") => answer(status, { kind: "Status", message });
+const fieldConflict = answer(409, { kind: "Status", details: { causes: [{ reason: "FieldManagerConflict" }] } });
 const silence = (mayHaveLanded: boolean): NoAnswer => ({ kind: "no-answer", mayHaveLanded, says: "timed out" });
 const pod = (resourceVersion: string) => ({ kind: "Pod", metadata: { name: "web", uid: "u-1", resourceVersion } });
 
@@ -51,6 +52,7 @@ const writes: readonly (readonly [string, string, Call, Answers])[] = [
   ["a write that is throttled", "turned-away", patch, [failure(429)]],
   ["an eviction that a disruption budget forbids", "turned-away", eviction, [failure(429)]],
   ["a write that conflicts with a newer version", "stale", patch, [failure(409)]],
+  ["a write that conflicts with another field manager", "refused", patch, [fieldConflict]],
   ["a write to an object that was deleted", "stale", patch, [failure(404)]],
   ["a creation in a namespace that is missing", "refused", creation, [failure(404)]],
   ["an invalid creation", "refused", creation, [failure(422)]],

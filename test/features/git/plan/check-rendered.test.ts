@@ -72,3 +72,8 @@ test("nothing passes without the approved repository, even if another server has
   for (const one of [{ repository: repositoryWith({ identity: "https://other.example.com" }) }, { changes: [] }])
     assert.equal((await check(one))?.message, "The repository is no longer configured.");
 });
+
+test("another repository on the same server does not stand in for the approved one", async () => {
+  const repository = repositoryWith({ settings: { ...repositoryWith().settings, name: "acme/other" } });
+  assert.equal((await check({ repository }))?.message, "The repository is no longer configured.");
+});

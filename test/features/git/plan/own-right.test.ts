@@ -18,9 +18,10 @@ const commit = {
 const answering = (forConfigMap: Refusal | null): Clusters =>
   clustersWith([], { mayWrite: async ({ path }) => (path.includes("/configmaps/") ? forConfigMap : null) });
 
-function check(clusters: Clusters, { person = ana as object, requirement = null as object | null } = {}) {
+function check(clusters: Clusters, { person = ana as object, requirement = null as object | null, more = {} } = {}) {
   const deps = { clusters, people: { person: async () => person } };
-  return checkOwnRight(deps as never, { requester: ana, requirement, plan: { changes: [commit] } } as never);
+  const request = { requester: ana, requirement, version: 1, plan: { changes: [commit], digest: "d" }, ...more };
+  return checkOwnRight(deps as never, request as never);
 }
 
 test("a commit without an approval needs the right to every object, also to those that wait in the branch", async () => {
@@ -39,4 +40,9 @@ test("a cluster that can't be asked stops the commit, and the person is not told
 test("no commit is made for a requester who has left", async () => {
   const left = refuse("not-a-member", "ana has left the workspace.", "Ask somebody else to request it.");
   assert.deepEqual(await check(answering(null), { person: left }), left);
+});
+
+test("a commit that skips its approval by break-glass needs the person's own right", async () => {
+  const more = { brokenGlass: { version: 1, digest: "d", voidedAt: null } };
+  assert.equal((await check(answering(forbidden), { requirement: {}, more }))?.code, "cluster-forbids");
 });

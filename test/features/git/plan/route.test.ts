@@ -135,3 +135,22 @@ test("where Git already has the value, the refusal offers to show the app instea
   assert.equal(code, "already-so");
   assert.deepEqual(choices, [{ label: "Show the app", command: "apps prod:argocd/application/shop" }]);
 });
+
+test("a scale stays direct only if a rule ignores the replicas of this very workload", async () => {
+  const rule = { kind: "Deployment", name: "web", jsonPointers: ["/spec/replicas"] };
+  const isDirect = async (more: JsonObject) =>
+    (await route({ app: shopWith({ ignoreDifferences: [{ ...rule, ...more }] }) })).isUntouched;
+  assert.equal(await isDirect({}), true);
+  for (const more of [{ kind: "StatefulSet" }, { name: "worker" }, { jsonPointers: ["/spec/template"] }])
+    assert.equal(await isDirect(more), false, JSON.stringify(more));
+});
+
+test("a suspension counts neither for an app that was created again, nor for a copy in another cluster", async () => {
+  for (const more of [{ uid: "uid-earlier" }, { cluster: "standby" }]) {
+    const temporaryChanges = suspensionOf(application("shop")).map((one) => ({
+      ...one,
+      object: { ...one.object, ...more },
+    }));
+    assert.equal((await refusalFor({ temporaryChanges })).message, hostDown.message);
+  }
+});

@@ -102,3 +102,10 @@ test("the clean-up is not finished until the host has deleted the branch", async
   host.deleteBranch = async () => ({ kind: "moved", says: "It is in use." });
   assert.deepEqual([await round(), (await progress()).cleanUp], ["again", "begun"]);
 });
+
+test("a merge that is recorded already is not reported as late", async (t) => {
+  const { propose, git, advance, round, host, lateMerges } = await cancelled(t);
+  const { id } = git.merge(await propose());
+  await advance({ landed: { id, url: host.commitUrl(id), at: start, isExact: false } });
+  assert.deepEqual([await round(), lateMerges, host.writes], ["done", [], ["delete branch"]]);
+});

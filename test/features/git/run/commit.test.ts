@@ -267,3 +267,43 @@ test("nothing is recorded if the request changes within the transaction", async 
   await assert.rejects(recorded, /changed within its own transaction/);
   assert.deepEqual([(await stored()).revision, await audited()], [request.revision, []]);
 });
+
+test("a runner that is taken over while the host makes its commit does not go on as if it had recorded it", async (t) => {
+  const staged = await stage(t, direct);
+  const { commit: send } = staged.host;
+  staged.host.commit = (...call) => staged.takeOver().then(() => send(...call));
+  assert.equal((await commit(staged)).kind, "lost");
+  assert.deepEqual([staged.host.writes, await staged.audited()], [["commit"], ["write.intended"]]);
+});
+
+test("the outcome is unknown only for a direct commit that was sent and can't be looked up", async (t) => {
+  for (const [delivery, sentAt, outcome] of [
+    ["commit", start, /"unknown".*It is not known whether main/],
+    ["commit", null, /"failed".*is unchanged/],
+    ["pullRequest", start, /"failed".*is unchanged/],
+  ] as const) {
+    const staged = await stage(t, { delivery });
+    await staged.advance({ sentAt });
+    Object.assign(staged.host, { head: async () => unreachable, readFile: async () => unreachable });
+    assert.match(JSON.stringify(await commit(staged)), outcome);
+  }
+});
+
+test("a commit with the bot's trailer is not the bot's if it adds a file, or makes another edit", async (t) => {
+  const { run, git, base, message } = await stage(t, direct);
+  for (const files of [{ [path]: newText, "extra.yaml": "{}" }, { [path]: "tag: v9\n" }]) {
+    git.setBranch("main", git.store([base], files, { message }).id);
+    assert.equal(await findCommit(run, base), null);
+  }
+});
+
+test("a runner that stalls for over five seconds after its intent sends no call", async (t) => {
+  const { run, deps, clock, progress } = await stage(t);
+  deps.checkChangesAllowed = () => {
+    clock.set(start + 5_001);
+    return null;
+  };
+  const answer = await sendToHost(run, { says: "Commit.", entry: {}, send: () => assert.fail("it is sent") });
+  assert.deepEqual(answer, { kind: "moved", says: "The bot was too slow to send the call." });
+  assert.equal((await progress()).sentAt, null);
+});

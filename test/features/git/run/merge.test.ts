@@ -202,3 +202,34 @@ test("a runner frees the branch neither after a takeover, nor after the end of t
   assert.equal(await freeBranch({ ...run, id: requestId("gone"), holder: null }), false);
   assert.equal(await lockForOther(), id);
 });
+
+test("a merge without an answer is forgotten only once the host shows the pull request as not merged", async (t) => {
+  const { advance, clock, git, host, look, progress } = await proposed(t);
+  const { pullRequest } = host;
+  git.protections.set("main", { checks: ["ci"] });
+  await advance({ sentAt: start });
+  clock.set(start + settleMs);
+  host.pullRequest = async () => unreachable;
+  await look();
+  assert.equal((await progress()).sentAt, start);
+  host.pullRequest = pullRequest;
+  await look();
+  assert.equal((await progress()).sentAt, null);
+});
+
+test("a look that finds nothing new stores nothing", async (t) => {
+  const { git, look, stored } = await proposed(t);
+  git.protections.set("main", { checks: ["ci"] });
+  await look();
+  const { revision } = await stored();
+  await look();
+  assert.equal((await stored()).revision, revision);
+});
+
+test("during a halt the merge waits, and nothing is planned for it", async (t) => {
+  const { halt, acting, look, host } = await proposed(t);
+  acting.checks.noteBefore = () => assert.fail("it is planned");
+  await halt();
+  assert.match((await look())[1] ?? "", /^The merge waits: .*halted/);
+  assert.deepEqual(host.writes, []);
+});

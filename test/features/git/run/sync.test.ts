@@ -3,11 +3,12 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { at, type JsonObject, mapAt } from "../../../../src/core/json/json.ts";
 import { isRefusal, refuse } from "../../../../src/core/refusal.ts";
+import { writeDeadlineMs } from "../../../../src/dispatch/execute/context.ts";
 import { awaitSync } from "../../../../src/features/git/run/await-sync.ts";
 import { appReader } from "../../../../src/features/git/run/read-app.ts";
 import { askToRefresh, isSyncDue, syncToCommit } from "../../../../src/features/git/run/sync.ts";
 import { codeOf, start } from "../../../approvals/make.ts";
-import { appRef, openStage, ownSource } from "./stage.ts";
+import { appRef, leaseUntil, openStage, ownSource } from "./stage.ts";
 
 const stage = await openStage();
 const blocked = refuse("audit-unavailable", "The audit log is broken.", "Tell the admin.");
@@ -186,4 +187,27 @@ test("an app is not synced if a further source is neither pinned nor deployed", 
   const { changeApp, sync, argo } = await landed(t);
   changeApp({ spec: { sources: [ownSource, { repoURL: "https://git.example/acme/shared", targetRevision: "main" }] } });
   assert.deepEqual([codeOf(await sync()), argo.patches], ["no-history", []]);
+});
+
+test("a runner that can't record a finished sync after a takeover does not report it", async (t) => {
+  const { changeApp, commit, takeOver, follow } = await landed(t);
+  changeApp({ status: { history: [{ revision: commit }] } });
+  await takeOver();
+  assert.equal(await follow(), "aborted: The watch ended.");
+});
+
+test("a sync that is sent again replaces the record of the one without an answer", async (t) => {
+  const { argo, sync, stored, read } = await landed(t);
+  const { write } = argo;
+  argo.write = async () => ({ kind: "unknown", says: "No answer." });
+  await sync();
+  argo.write = write;
+  await sync();
+  assert.equal(isSyncDue(await stored(), await read()), false);
+});
+
+test("a sync is not sent if it could outlast the lease, and does not count as sent", async (t) => {
+  const { clock, sync, argo, progress } = await landed(t);
+  clock.set(leaseUntil - writeDeadlineMs + 1);
+  assert.deepEqual([await sync(), argo.patches, (await progress()).syncs], [null, [], []]);
 });
