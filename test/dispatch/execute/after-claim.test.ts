@@ -9,7 +9,7 @@ import type { ApplyOutcome, ExecutionContext, Watchers } from "../../../src/disp
 import { executing, held, verifying } from "../../approvals/fixtures.ts";
 import { makeQuestion, start } from "../../approvals/make.ts";
 import { current, depsOn, insert, sharedStore } from "../on-store.ts";
-import { stage } from "./staged.ts";
+import { stage } from "./approved-request.ts";
 
 const store = await sharedStore();
 

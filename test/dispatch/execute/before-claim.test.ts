@@ -13,7 +13,7 @@ import { transition } from "../../../src/dispatch/request/transition.ts";
 import { asker, claim, cleo } from "../../approvals/fixtures.ts";
 import { makePolicy, makeRequirement, makeRule, minute, start, votes } from "../../approvals/make.ts";
 import { auditCodes, current, directoryDown, nextId, peopleWithout, sharedStore } from "../on-store.ts";
-import { newChange, type Staged, stage } from "./staged.ts";
+import { newChange, type Staged, stage } from "./approved-request.ts";
 
 const store = await sharedStore();
 const notPlanned = { meanwhile: () => assert.fail("it was planned again") };

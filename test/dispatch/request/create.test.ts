@@ -15,7 +15,7 @@ import {
   requestId,
   start,
 } from "../../approvals/make.ts";
-import { newChange } from "../execute/staged.ts";
+import { newChange } from "../execute/approved-request.ts";
 import { depsOn, nextId, sharedStore } from "../on-store.ts";
 
 const store = await sharedStore();
