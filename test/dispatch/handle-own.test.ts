@@ -39,3 +39,9 @@ test("the delegate is looked up for the policy, but “me” is not taken for a 
   assert.deepEqual(await questionOf("@U0BEN0001"), await people.person("U0BEN0001"));
   assert.ok(!isRefusal(await questionOf("me")));
 });
+
+test("a typed word that is no field of a verb's form does not keep the form from opening", async () => {
+  const handling = fakeHandling();
+  const command = await resolve(handling, "incident service checkout", { form: async () => ({ title: "Service" }) });
+  assert.equal((await runImmediate(handling, command)).kind, "form");
+});

@@ -50,7 +50,7 @@ const cluster = {
   preview: async () => ({ data: { mode: "new" } }),
   read: async () => ({ metadata: { uid: "u1" }, data: { mode: "old" } }),
 };
-const clusters = { all: () => [cluster.info], get: () => cluster, as: () => clusters };
+export const clusters = { all: () => [cluster.info], get: () => cluster, as: () => clusters };
 
 export async function stage(store: Store, staging: Staging = {}): Promise<Staged> {
   const clock = manualClock(start);

@@ -150,3 +150,9 @@ test("no refusal is recorded for a request that is cancelled while it is planned
   assert.deepEqual(await run({ meanwhile }), { kind: "done" });
   assert.deepEqual(await auditCodes(store, request), ["request.cancelled"]);
 });
+
+test("a request keeps its locks if another replica claims it while this one plans", async () => {
+  const { deps, request, run } = await stage(store);
+  await run({ meanwhile: () => transition(deps, request.id, claim(request, { runner: "r2" })) });
+  assert.equal(await store.transact((tx) => tx.locks.take(lockKeys(request.plan), nextId())), request.id);
+});

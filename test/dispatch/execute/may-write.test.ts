@@ -93,3 +93,9 @@ test("during any freeze, nothing is written for a requester or a beneficiary who
     assert.equal(await checkMayWrite(depsWith({}, { people }), grant), null);
   }
 });
+
+test("a freeze that is over does not hold up a requester who can't be looked up", async () => {
+  const clock = { now: () => start + 2 * minute } as Deps["clock"];
+  const deps = depsWith({}, { ...freezeOf("shop"), clock, people: peopleWithout("asker") });
+  assert.equal(await checkMayWrite(deps, request), null);
+});

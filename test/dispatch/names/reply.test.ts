@@ -61,3 +61,8 @@ test("a delegation with a length in words is read again before it runs", () => {
   assert.equal(looksInexact(parsedOf("delegate @U0BEN0001 for two days because of a holiday")), true);
   assert.equal(looksInexact(parsedOf("delegate @U0BEN0001 for 2d because of a holiday")), false);
 });
+
+test("a line that does not parse is read again even if the other reading lacks a word", async () => {
+  const offer = await outcomeOf(inputOf("scale checkout in shop"), "too-many-words");
+  assert.equal(offer, "Did you mean `/ops scale production:shop/deployment/checkout`?");
+});

@@ -92,6 +92,7 @@ const refused: readonly (readonly [string, Case, RegExp])[] = [
   ["another stage follows", { plan: { followUp: { verb: "scale", args: {} } } }, /more than one change/],
   ["a Rollout runs the pods", { plan: { goals: [{ kind: "status", object: checkout }] as never } }, /An Argo Rollout/],
   ["the undo is another verb", { plan: { undo: restart } }, /No single command undoes it/],
+  ["the goal is a deletion", { plan: { goals: [{ kind: "gone", object: checkout }] } }, /It replaces no pod now/],
   ["the plan has no goal", { plan: { goals: [] } }, /It replaces no pod now/],
   [
     "the undo itself has two changes",

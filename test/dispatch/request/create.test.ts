@@ -1,20 +1,26 @@
 // Tests which new requests are refused, and which are answered with an open request for the same change.
 import assert from "node:assert/strict";
-import { test } from "node:test";
+import { mock, test } from "node:test";
+import type { Tx } from "../../../src/core/ports/store.ts";
+import type { OutboxMessage } from "../../../src/core/records/outbox.ts";
 import type { Plan } from "../../../src/core/records/plan.ts";
 import { refuse } from "../../../src/core/refusal.ts";
+import type { Deps } from "../../../src/dispatch/deps.ts";
 import { createRequest, type NewRequest } from "../../../src/dispatch/request/create.ts";
-import { allow, asker, ben } from "../../approvals/fixtures.ts";
+import { allow, asker, ben, both } from "../../approvals/fixtures.ts";
 import {
   codeOf,
   makePlan,
   makePolicy,
   makeQuestion,
+  makeRequirement,
   makeRule,
   minute,
   requestId,
   start,
+  votes,
 } from "../../approvals/make.ts";
+import { sampleIncident } from "../../store/incident-samples.ts";
 import { newChange } from "../execute/approved-request.ts";
 import { depsOn, nextId, sharedStore } from "../on-store.ts";
 
@@ -85,4 +91,43 @@ test("the workers are woken only for a request that is stored", async (t) => {
   assert.equal(nudge.mock.callCount(), 0);
   assert.equal(await outcomeOf(asking(newPlan()), { ...deps, nudge }), "stored");
   assert.equal(nudge.mock.callCount(), 1);
+});
+
+const needing = (requirement: object) => ({ decision: { ...allow, kind: "approvals", requirement } });
+
+test("where the policy now asks for less, a person gets a new request, and an agent its earlier proposal", async () => {
+  const limits = { openProposals: 5, proposalsPerHour: 5 };
+  const withAgents = depsOn(store, { inForce: () => ({ agents: { limits } }) } as unknown as Partial<Deps>);
+  const repeatedBy = async (person: typeof asker, more: object) => {
+    const plan = newPlan();
+    assert.equal(await outcomeOf(asking(plan, { ...needing(both), ...more }, person), withAgents), "stored");
+    return outcomeOf(asking(plan, { ...needing(makeRequirement(votes(1, "platform"))), ...more }, person), withAgents);
+  };
+  assert.equal(await repeatedBy(asker, {}), "stored");
+  const agent = { ...asker, agent: { client: "editor" } } as typeof asker;
+  assert.equal(await repeatedBy(agent, { proposal: { key: null, manifest: null } }), "asked-before");
+});
+
+test("the approvals channel hears of a private incident's request only if it needs votes", async () => {
+  const incident = sampleIncident("inc-1", { isPrivate: true });
+  await store.transact((tx) => tx.incidents.put(incident));
+  const traces = async (more: object) => {
+    const keys: string[] = [];
+    const admits = async (tx: Tx) => {
+      const put = tx.outbox.put.bind(tx.outbox);
+      mock.method(tx.outbox, "put", (outgoing: OutboxMessage) => {
+        keys.push(outgoing.key);
+        return put(outgoing);
+      });
+      return null;
+    };
+    const asked = asking(newPlan(), { admits, ...more });
+    assert.equal(await outcomeOf(asked), "stored");
+    mock.restoreAll();
+    const id = asked.commandContext.requestId ?? assert.fail();
+    return { isPrivate: (await store.incidents.ofPrivate([id])).has(id), isTold: keys.includes(`private:${id}`) };
+  };
+  assert.deepEqual(await traces({ incident: incident.id, ...needing(both) }), { isPrivate: true, isTold: true });
+  assert.deepEqual(await traces({ incident: incident.id }), { isPrivate: true, isTold: false });
+  assert.deepEqual(await traces(needing(both)), { isPrivate: false, isTold: false });
 });

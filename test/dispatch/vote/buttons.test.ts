@@ -110,3 +110,10 @@ test("a button counts on the summary of the request's own incident, and on no ot
   assert.equal(await countsOn(summaryKey(own), request), true);
   assert.equal(await countsOn(summaryKey(other), request), false);
 });
+
+test("a button on a message that is on record counts without a wait", async () => {
+  const request = { ...pending(), id: nextId() };
+  const clock = { ...deps.clock, wait: () => assert.fail("it waited") };
+  const card = await posted(`announce:${request.id}`);
+  assert.equal(await isOwnButton({ ...deps, clock }, request, { userId: "ann", token: "", card }), true);
+});

@@ -1,0 +1,40 @@
+// Tests what the policy is told about a plan: its risks, the other verbs that it stands for, and its arguments.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { undoIfWorseParam } from "../../../src/core/records/auto-undo.ts";
+import { aboutPlan, alsoAsked, withoutDocuments } from "../../../src/dispatch/plan/question.ts";
+
+const aboutRisks = (...risks: readonly object[]) =>
+  aboutPlan({ changes: [], risks } as never, { environmentOf: () => "", clustersOf: () => [] });
+
+const [owned, bad] = [{ kind: "helm-owns" }, { kind: "bad-revision" }];
+
+test("a kind of risk counts as catalogued only if each of its facts is", () => {
+  const catalogued = { ...owned, catalogued: true };
+  assert.deepEqual(aboutRisks(catalogued, bad).cataloguedRisks, [owned.kind]);
+  assert.equal(aboutRisks(catalogued, owned).cataloguedRisks, undefined);
+});
+
+test("a risk that was there before is not new, unless it counts as new", () => {
+  const known = { ...owned, isKnown: true };
+  assert.deepEqual(aboutRisks(known, bad).newRisks, [bad.kind]);
+  assert.deepEqual(aboutRisks(known, { ...bad, isKnown: true, countsAsNew: true }).newRisks, [bad.kind]);
+});
+
+test("a verb that both the plan and the definition name is asked about once, with the plan's arguments", () => {
+  const verb = { action: { alsoDecidedAs: ["scale", "restart"] }, invocation: { args: { target: "checkout" } } };
+  const plan = { changes: [], alsoDecidedAs: { verb: "scale", args: { replicas: "0" } } };
+  assert.deepEqual(
+    alsoAsked(verb as never, plan as never, aboutRisks()).map(({ verb, args }) => [verb, args]),
+    [
+      ["scale", { replicas: "0" }],
+      ["restart", { target: "checkout" }],
+    ],
+  );
+});
+
+test("no rule sees a manifest, a field of a form or `--undo-if-worse`", () => {
+  const params = { manifest: { place: "document" }, note: { place: "field" }, target: { place: "target" } };
+  const args = { manifest: "kind: Secret", note: "text", target: "checkout", [undoIfWorseParam]: "" };
+  assert.deepEqual(withoutDocuments({ action: { params }, invocation: { args } } as never), { target: "checkout" });
+});
