@@ -119,6 +119,7 @@ test("a watch is checked again", async (t) => {
     "Guarantee (watches): Nothing is posted to a channel that has been shared outside, not even the end",
     async () => {
       await begin();
+      await bot.idle();
       const before = slack.messages("#shop").length;
       slack.setChannel("#shop", { extShared: true });
       clock.jump(6_000);
@@ -128,22 +129,26 @@ test("a watch is checked again", async (t) => {
         "the end",
         60_000,
       );
+      await bot.idle();
       assert.equal(slack.messages("#shop").length, before);
       assert.match(await type(ana, "watch shop"), /shared with another organisation/);
       slack.setChannel("#shop", { extShared: false });
       forget("shared");
+      await bot.idle();
       clock.jump(61_000);
     },
   );
 
   await t.test("Slack's silence pauses it, and what happened meanwhile is posted afterwards", async () => {
     await begin();
+    await bot.idle();
     const asked = () => slack.calls().filter(({ method }) => method === "conversations.info").length;
     const before = asked();
     slack.failNext("conversations.info", { error: "no_answer_today" }, 1_000);
     clock.jump(61_000);
     bot.news("outage");
     await bot.eventually(() => asked() > before + 2);
+    await bot.idle();
     assert.deepEqual(bot.posts(/news-outage/), []);
     slack.clearFaults();
     await bot.eventually(() => bot.posts(/news-outage/)[0]);
@@ -157,6 +162,7 @@ test("a watch is checked again", async (t) => {
     assert.match(await type(ben, "watches"), /Suspended/);
     bot.lapsed.delete(ana);
     await ends(/The watch of production:shop goes on/);
+    await bot.idle();
     assert.equal(bot.posts(/is suspended/).length, 1);
   });
 
@@ -174,6 +180,7 @@ test("a watch is checked again", async (t) => {
       bot.news("late");
       await bot.slack.waitUntil(() => bot.posts(/has ended|news-late/)[0], "the end", 60_000);
       assert.match(bot.posts(/has ended/).join(), /ana may not read pods/);
+      await bot.idle();
       assert.deepEqual(bot.posts(/news-late/), []);
       assert.match(await type(ben, "watches"), /watches nothing/);
       assert.equal(bot.posts(/has ended/).length, 1);
