@@ -32,7 +32,8 @@ test("the starting policy with all tools", async (t) => {
   const { http, operations, dataDirectory } = parse(readFileSync(env.configFile, "utf8"));
   writeFileSync(env.configFile, stringify({ ...parse(read("countersign.yaml")), http, operations, dataDirectory }));
   await env.startBot({ pace: noRateLimit });
-  assert.match(await sendCommandUntilSettled(env, ana, "status", /loading/), /checkout/);
+  await env.idle();
+  assert.match(await sendCommand(env, ana, "status"), /checkout/);
 
   for (const command of [
     "restart cart",

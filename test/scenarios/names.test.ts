@@ -3,15 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";
 import { waysByVerb } from "../../src/dispatch/names/by-kind.ts";
-import {
-  approve,
-  cardOf,
-  messageText,
-  requestIn,
-  sendCommand,
-  sendCommandUntilSettled,
-  waitForCardText,
-} from "../support/chat.ts";
+import { approve, cardOf, messageText, requestIn, sendCommand, waitForCardText } from "../support/chat.ts";
 import { entryPoints } from "../support/entry-points.ts";
 import { declareIncident, waitForEphemeral, waitForPost } from "../support/incidents.ts";
 import { callTool, textOf } from "../support/mcp.ts";
@@ -165,7 +157,7 @@ test("an alert that is named like a workload keeps its name", async () => {
     metadata,
     spec: { ...search?.spec, replicas: 0 },
   });
-  await sendCommandUntilSettled(testEnv, ana, "silence watchdog for 1h --dry-run", /Dry run/);
+  await testEnv.idle();
   assert.match(await sendCommand(testEnv, ana, "silence watchdog for 1h"), /service=watchdog/);
   assert.match(await sendCommand(testEnv, ana, "silence Watchdog for 1h --dry-run"), /Silence alertname="Watchdog"/);
 });

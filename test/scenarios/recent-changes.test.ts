@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../demo/cluster/json.ts";
-import { approve, oneApproval, requestAndComplete, sendCommandUntilSettled, waitForCardText } from "../support/chat.ts";
+import { approve, oneApproval, requestAndComplete, sendCommand, waitForCardText } from "../support/chat.ts";
 import { startLinkedTestEnv } from "../support/linked.ts";
 import { ana, ben, startTestEnv, type TestEnv } from "../support/test-env.ts";
 
@@ -20,9 +20,11 @@ const settings = "/api/v1/namespaces/shop/configmaps/checkout-settings";
 const scaling = /Scale cart in shop on production from 3 to 5 replicas, by U0ANA0001 r-/;
 const edited = /ConfigMap checkout-settings was changed, by kubectl-edit/;
 
-/** The answer as people read it, once the watches have begun. */
-const changes = async (testEnv: TestEnv, what: string): Promise<string> =>
-  (await sendCommandUntilSettled(testEnv, ana, `changes ${what}`, /has just begun to watch/)).replaceAll("\n", "");
+/** The answer as people read it, once the watches have caught up. */
+const changes = async (testEnv: TestEnv, what: string): Promise<string> => {
+  await testEnv.idle();
+  return (await sendCommand(testEnv, ana, `changes ${what}`)).replaceAll("\n", "");
+};
 
 test("changes by kubectl and by the bot stand in one list, each once, and outlive a restart", async (t) => {
   const testEnv = await startTestEnv(t, { config: oneApproval });
@@ -81,7 +83,8 @@ test("Guarantee (kubernetes): The “changes” command shows a person only the 
   await edit(testEnv, "/api/v1/namespaces/shop/secrets/checkout-database", { metadata: { labels: { a: "b" } } });
   await edit(testEnv, "/apis/apps/v1/namespaces/data/deployments/etl", { spec: { replicas: 5 } });
   await edit(testEnv, settings, { data: { a: "b" } });
-  const seen = await sendCommandUntilSettled(testEnv, ana, "changes production:", /No changes/);
+  await testEnv.idle();
+  const seen = await sendCommand(testEnv, ana, "changes production:");
   assert.match(seen, /shop\/checkout-settings/);
   assert.doesNotMatch(seen, /checkout-database|etl/);
   assert.match(seen, /You may not list: .*secrets/);

@@ -87,7 +87,8 @@ test("`changes` leaves out the Secrets that a rule keeps from somebody, and says
     metadata: { name: "signing-key", namespace: "shop" },
   });
   testEnv.cluster.objects.put({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "banner", namespace: "shop" } });
-  assert.match(await sendCommandUntilSettled(testEnv, ana, "changes shop", /^(?![\s\S]*signing-key)/), /signing-key/);
+  await testEnv.idle();
+  assert.match(await sendCommand(testEnv, ana, "changes shop"), /signing-key/);
   const answer = await sendCommand(testEnv, chloe, "changes shop");
   assert.match(answer, /banner.*what the policy denies you/s);
   assert.doesNotMatch(answer, /signing-key/);

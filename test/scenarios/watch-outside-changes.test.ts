@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 import { deployment } from "../../demo/cluster/seed/workload.ts";
-import { approve, messageText, requestAndComplete, sendCommandUntilSettled, waitForCardText } from "../support/chat.ts";
+import { approve, messageText, requestAndComplete, waitForCardText } from "../support/chat.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { ana, ben, startTestEnv } from "../support/test-env.ts";
 import { accountRights, toldIn, waitUntilTold, watchIn, watchingConfig } from "../support/watched-changes.ts";
@@ -20,7 +20,7 @@ const outside = (channel = "#shop") => toldIn(env, channel, /Outside change/).ma
 const told = async (wanted: RegExp, channel = "#shop") => messageText(await waitUntilTold(env, channel, wanted));
 const start = async () => {
   await env.startBot({ pace: noRateLimit });
-  await sendCommandUntilSettled(env, ana, "changes shop", /has just begun to watch/);
+  await env.idle();
 };
 
 for (const name of ["old", "older"]) objects.put(deployment({ namespace: "shop", name, image: "old:v1", cpu: "1m" }));

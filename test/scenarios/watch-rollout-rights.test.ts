@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { migrated, rolloutDefinition } from "../../demo/cluster/seed/rollouts.ts";
-import { sendCommandUntilSettled } from "../support/chat.ts";
 import { startLinkedTestEnv } from "../support/linked.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { ana } from "../support/test-env.ts";
@@ -21,7 +20,7 @@ test("Guarantee (watches): A watch posts no change of a Rollout that its creator
   for (const one of [rolloutDefinition, ...migrated("ranking", { deployment: "template", namespace: "shop" })])
     objects.put(one);
   await env.startBot({ pace: noRateLimit });
-  await sendCommandUntilSettled(env, ana, "changes shop", /has just begun to watch/);
+  await env.idle();
   assert.match(await typeIn(env, "#shop", ana, "watch shop outside changes"), /may not read Argo Rollouts/);
   const scale = (kind: string, name: string) =>
     objects.edit({ kind, namespace: "shop", name }, { spec: { replicas: 5 } }, "kubectl");

@@ -1,6 +1,6 @@
 // Drill test helpers: a policy that allows drills, and workloads to run them on.
 import { deployment } from "../../demo/cluster/seed/workload.ts";
-import { oneApproval, requestAndComplete, sendCommandUntilSettled } from "./chat.ts";
+import { oneApproval, requestAndComplete } from "./chat.ts";
 import { waitForPost } from "./incidents.ts";
 import { waitForFirstRevision } from "./scenario-steps.ts";
 import { ana, type TestEnv } from "./test-env.ts";
@@ -20,7 +20,7 @@ export async function seedThreeReplicas({ cluster }: TestEnv, name: string): Pro
 export async function startApprovedDrill(testEnv: TestEnv, name: string, words = `service-down shop/${name}`) {
   await seedThreeReplicas(testEnv, name);
   // A name without its namespace is looked up in the watch cache.
-  await sendCommandUntilSettled(testEnv, ana, `status ${name}`, /⛔/);
+  await testEnv.idle();
   const card = await requestAndComplete(testEnv, ana, `drill start ${words}`);
   const { text } = await waitForPost(testEnv, "#general", new RegExp(`Incident inc-\\d+: Drill: P2 ${name} `));
   const id = /inc-\d+/.exec(text)?.[0];
