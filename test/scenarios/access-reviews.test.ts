@@ -84,8 +84,10 @@ test("Guarantee (delivery): Nobody reviews their own access, and revoking access
   await testEnv.startBot({ clock, clusterNamesOf, pace: noRateLimit });
   await approve(testEnv, ben, card);
   await waitForCardText(testEnv, card, /is done and verified/);
+  await testEnv.idle();
   clock.jump(hour);
   await waitForDirectMessage(here, finn, /Reminder of access review/);
+  await testEnv.idle();
   clock.jump(hour);
   await withFastTime(clock, waitForDirectMessage(here, ana, /is over: 1 kept, 1 not revoked, 2 revoked/));
   assert.deepEqual(["a-finn", "b:left", "c-changes", `countersign-grant-${grant}`].map(isBound), [
@@ -143,6 +145,7 @@ test("where silence keeps access, nothing is written and the item is recorded as
   assert.match(await sendCommand(testEnv, finn, `access review keep ${id}-1`), /you hold or requested/);
   assert.match(await sendCommand(testEnv, eve, `access review keep ${id}-2`), /doesn't know who you are/);
   assert.match(await sendCommand(testEnv, finn, "access review stop"), /and access admins can stop/);
+  await testEnv.idle();
   clock.jump(2 * hour);
   await waitForDirectMessage(here, ana, /is over: 2 unanswered/);
   await requestAndComplete(testEnv, ana, "access review start payments-leads -n books --unanswered revoke");

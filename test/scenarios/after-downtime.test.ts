@@ -47,6 +47,7 @@ test("overdue reminders, notifications and queued mentions of an expired request
   await testEnv.startBot({ clock, pace: noRateLimit });
   // Whatever was queued for the channel before it has been sent by then.
   const later = await requestChange(testEnv, ana, "restart shop/search");
+  await testEnv.idle();
   clock.jump(minuteMs);
   await withFastTime(clock, until(testEnv, card, /expired/));
   await testEnv.stopBot();

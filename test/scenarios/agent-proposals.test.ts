@@ -119,6 +119,7 @@ describe("proposals", () => {
     assert.equal(idOf(await loop(3)), id);
     await cardWith(id, "proposed 6 times");
     assert.equal(cards().filter(({ text }) => text.startsWith("Restart search")).length, 1);
+    await testEnv.idle();
     clock.jump(61 * 60_000);
     const later = idOf(await loop(8));
     assert.notEqual(later, id);
@@ -191,6 +192,7 @@ describe("proposals", () => {
       if (refusalOf(one) === undefined) await withdraw(agent(finn, { client: `client-${index + 5}` }), idOf(one));
     for (const n of [9, 10, 11, 12]) await withdraw(agent(finn), idOf(await propose(agent(finn), scale(n))));
     assert.match(textOf(await propose(agent(finn), scale(13))), /limit of proposals in an hour \(7\)[\s\S]*in 60 min/);
+    await testEnv.idle();
     clock.jump(60 * 60_000);
     await withdraw(agent(finn), idOf(await propose(agent(finn), scale(13))));
   });

@@ -165,6 +165,7 @@ test("alerts of an ordinary monitoring set-up", async (t) => {
       await waitForPost(testEnv, incident.room, /CheckoutDown \(checkout\) came back 15 times.*fire now: 1/);
       await fire([resolved(last)]);
       await waitForPost(testEnv, incident.room, /came back 15 times.*No alert of inc-\d+ fires any more.*Resolve/);
+      await testEnv.idle();
       assert.equal((await linesIn(incident, /came back/)).length, 1);
       assert.equal((await linesIn(incident, /Alert|alert/)).length, before);
       clock.jump(3_700_000);

@@ -71,6 +71,7 @@ test("without an Alertmanager to ask", async (t) => {
       await waitForPost(testEnv, room, /P0/);
       await testEnv.slack.as(ana).join(room);
       assert.match(await cardFor(4), /Relaxed by rule p0/);
+      await testEnv.idle();
       testEnv.clock.jump(3_600_000);
       assert.match(await cardFor(5), /no delivery has confirmed it in the last hour/);
       await deliver(testEnv, { alerts: [down] });
@@ -81,6 +82,7 @@ test("without an Alertmanager to ask", async (t) => {
   await t.test("a copy soon after the end is ignored, and a later one counts without powers", async () => {
     await deliver(testEnv, { alerts: [{ ...down, status: "resolved" }] });
     await deliver(testEnv, { alerts: [down] });
+    await testEnv.idle();
     assert.match(await summaryOf(testEnv, "inc-1"), /0 of 1 firing/);
     testEnv.clock.jump(120_000);
     await deliver(testEnv, { alerts: [down] });

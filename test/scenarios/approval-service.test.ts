@@ -299,6 +299,7 @@ test("the approval service", async (t) => {
       const once = await gateway.withdraw(withdrawn.id);
       assert.deepEqual(await gateway.withdraw(withdrawn.id), once);
       await cardOf(testEnv, expired.id);
+      await testEnv.idle();
       clock.jump(21 * 60_000);
       for (const [state, { id }] of Object.entries({ denied, withdrawn, expired })) {
         const { statement } = await gateway.decided(id);

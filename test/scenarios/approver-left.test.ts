@@ -13,6 +13,7 @@ test("Guarantee (approvals): An approval stops counting as soon as its approver 
   await testEnv.startBot({ clock });
   const card = await requestChange(testEnv, ana, "restart cart because it hangs");
   await approve(testEnv, ben, card);
+  await testEnv.idle();
   testEnv.slack.setUsergroup("S0PAYLEAD", { users: [chloe, finn] });
   clock.jump(30_000);
   await approve(testEnv, chloe, card);

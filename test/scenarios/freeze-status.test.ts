@@ -41,6 +41,7 @@ test("a freeze of the quarter's end is told as to come, then as in force, as cha
   await says();
   let ahead = 1;
   while (isQuarterEnd(clock.now() + ahead * day) === isQuarterEnd(clock.now())) ahead += 1;
+  await testEnv.idle();
   clock.jump(ahead * day);
   await says();
 });

@@ -43,6 +43,7 @@ test("Guarantee (git): A pull request waits for its checks and the host's review
   repository.protections.set("main", { checks: ["ci"], needsReview: true });
   const run = await waiting();
   // Past the approval's time to start, and the time for the rollout.
+  await env.idle();
   clock.jump(hourMs);
   repository.push("main", { "README.md": "Unrelated.\n" });
   run.pass();
@@ -88,6 +89,7 @@ test("Guarantee (git): A request that ends between its branch and its pull reque
 
 test("Guarantee (git): A pull request that is not merged in time is closed", async () => {
   const run = await waiting();
+  await env.idle();
   clock.jump(2 * hourMs);
   await assertClosed(run, /was not merged in time/);
 });
@@ -117,6 +119,7 @@ test("Guarantee (git): A pull request is not merged once what it would deploy ha
 
 test("Guarantee (git): A pull request is not merged once its approvals no longer count", async (t) => {
   const run = await waiting();
+  await env.idle();
   env.slack.setUsergroup("S0PAYLEAD", { users: [chloe, finn] });
   t.after(() => {
     env.slack.setUsergroup("S0PAYLEAD", { users: [ben, chloe, finn] });

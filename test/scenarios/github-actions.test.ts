@@ -189,6 +189,7 @@ test("GitHub Actions from Slack", async (t) => {
         await sendCommand(testEnv, chloe, `workflow deploy ${denied.id} production`),
         /already has the request/,
       );
+      await testEnv.idle();
       clock.jump(31 * 60_000);
       await Promise.all([rejected(denied.id), rejected(unadopted.id), waitForCardText(testEnv, other, /expired/)]);
       await deliver(expired, { more: "the poll may have come before the expiry" });

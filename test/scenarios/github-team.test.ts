@@ -103,6 +103,7 @@ test("two votes make a member of a team, its time takes them out, and so does re
   github.team.add("ana-renamed");
   await advanceTime(here, hour + 60_000);
   await testEnv.slack.waitUntil(() => (github.team.size === 0 ? true : undefined), "out again", 60_000);
+  await testEnv.idle();
   clock.jump(rateLimitRefillMs);
   await testEnv.slack.waitForMessage((message) =>
     /Read back: no member of breakers on github/.test(messageText(message)),

@@ -153,6 +153,7 @@ test("an extension needs what granting needs, moves the end, and never goes beyo
   await waitForCardText(testEnv, card, /is done and verified/);
   assert.equal(bindingOf(testEnv.cluster, id)?.metadata.annotations?.["countersign.dev/expires-after"], "12600s");
   await advanceTime(here, 2 * hour + 60_000);
+  await testEnv.idle();
   assert.equal(await devMay(here), true, "the old end is past");
   await advanceTime(here, 2 * hour);
   await isGone(here, id);
@@ -205,6 +206,7 @@ test("a planned start waits for its time; the approval is valid from then on, an
     new RegExp(`${idOf(card)}.*read-logs in shop on production.*from`, "s"),
   );
   await advanceTime(here, 4 * hour);
+  await testEnv.idle();
   assert.equal(await devMay(here), false);
   await advanceTime(here, hour + 2 * 60_000);
   await waitForCardText(testEnv, card, /is done and verified/);

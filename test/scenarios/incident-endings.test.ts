@@ -55,6 +55,7 @@ test("the public channel of an incident that was made private is archived with t
   await until(testEnv, () => slack.channel(room)?.members.includes(ana));
   await slack.as(ana).command(room, "/ops", "incident resolve");
   await waitForPost(testEnv, room, /resolved it/);
+  await testEnv.idle();
   assert.equal(slack.channel(old).archived, false);
   testEnv.clock.jump(3_600_000);
   await until(testEnv, () => slack.channel(old).archived && slack.channel(room).archived);

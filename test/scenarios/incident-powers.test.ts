@@ -97,6 +97,7 @@ test("powers begin and end with the incident", async (t) => {
   await t.test("one approval is not enough once Chloe has left the approvers", async () => {
     await rate("P0");
     const card = await askHere("scale search 8", "to 8");
+    await testEnv.idle();
     testEnv.slack.setUsergroup("S0PAYLEAD", { users: [ben] });
     // Slack's last answer is trusted for a few seconds, as it is for voters.
     clock.jump(30_000);

@@ -4,16 +4,7 @@ import { type TestContext, test } from "node:test";
 import type { Config } from "../../src/core/config/config.ts";
 import type { Clock } from "../../src/core/ports/clock.ts";
 import type { RoleConfig } from "../../src/core/records/access.ts";
-import {
-  approve,
-  idOf,
-  messageText,
-  requestChange,
-  requestIn,
-  sendCommand,
-  sendCommandUntilSettled,
-  waitForCardText,
-} from "../support/chat.ts";
+import { approve, idOf, messageText, requestChange, requestIn, sendCommand, waitForCardText } from "../support/chat.ts";
 import { FakeAccessTarget } from "../support/fake-access-target.ts";
 import { heldClock } from "../support/held-clock.ts";
 import { JumpClock } from "../support/jump-clock.ts";
@@ -76,7 +67,7 @@ const isIn = ({ github }: Here) => github.members.has(`shop-reviewers gh-${dev}`
 
 test("somebody becomes a member when it is countersigned, and is taken out at the end, each read back", async (t) => {
   const here = await arrive(t);
-  const { testEnv, clock, github } = here;
+  const { testEnv, github } = here;
   const card = await asked(here, `grant <@${dev}> reviewers for 1h because of a release`);
   assert.match(messageText(card), /\+ add .*gh-U0DEV0001.*member of shop-reviewers on github/);
   assert.match(messageText(card), /membership-change/);
@@ -89,10 +80,11 @@ test("somebody becomes a member when it is countersigned, and is taken out at th
   const longer = await asked(here, `extend ${idOf(card)} for 1h because it takes longer`);
   await waitForCardText(testEnv, longer, /is done and verified/);
   await advanceTime(here, hour + 60_000);
+  await testEnv.idle();
   assert.ok(isIn(here));
   await advanceTime(here, hour);
   await testEnv.slack.waitUntil(() => (isIn(here) ? undefined : true), "out again", 60_000);
-  clock.jump(rateLimitRefillMs);
+  await testEnv.idle();
   assert.deepEqual(github.calls, [`add shop-reviewers gh-${dev}`, `remove shop-reviewers gh-${dev}`]);
   await testEnv.stopBot();
   const records = (await testEnv.records()).filter((record) => record.request === idOf(card));
@@ -124,7 +116,8 @@ test("a system that says no ends the request with its words, and nothing is held
   here.github.next.push("refused");
   const card = await asked(here, `grant <@${dev}> reviewers for 1h because of a release`);
   assert.match(await waitForCardText(here.testEnv, card, /failed/), /GitHub says no/);
-  assert.match(await sendCommandUntilSettled(here.testEnv, ana, "grants", /is ending/), /Nobody has temporary access/);
+  await here.testEnv.idle();
+  assert.match(await sendCommand(here.testEnv, ana, "grants"), /Nobody has temporary access/);
   assert.match(await sendCommand(here.testEnv, ana, `grant <@${eve}> reviewers for 1h because x`), /is not signed in/);
   here.github.isAway = true;
   assert.match(

@@ -85,6 +85,7 @@ test("Guarantee (approvals): The bot asks on-call approvers first, then everybod
   assert.deepEqual(mentions(first), [chloe], "only who is on shift is mentioned");
   await until(testEnv, card, "chloe is on call; ana, ben or finn can too");
   await testEnv.vote(ben, card, "approve");
+  await testEnv.idle();
   clock.jump(5 * minute + rateLimitRefillMs);
   const second = await said(testEnv, card, "still needs");
   assert.deepEqual(mentions(second).toSorted(), [ana, chloe, finn].toSorted(), "Ben has voted and is left alone");
@@ -128,8 +129,10 @@ test("while somebody looks, the next ring waits ten minutes, once; a vote, “No
   );
   await testEnv.press(ben, card, "start-looking");
   await until(testEnv, card, /ben.{0,200}is looking \(since/s);
+  await testEnv.idle();
   clock.jump(5 * minute + rateLimitRefillMs);
   await sendCommand(testEnv, eve, "approvals");
+  await testEnv.idle();
   assert.equal(askedIn(testEnv, card), 1, "the reminder waits");
   clock.jump(10 * minute + rateLimitRefillMs);
   await said(testEnv, card, "still needs");

@@ -51,6 +51,7 @@ test("what was approved is given, also when another grant has been extended beyo
   for (const one of [longer, card])
     for (const voter of [ben, chloe]) {
       await approve(testEnv, voter, one);
+      await testEnv.idle();
       clock.jump(rateLimitRefillMs);
     }
   await waitForCardText(testEnv, longer, /is done and verified/);

@@ -53,6 +53,7 @@ test("a request and its records lose their words when their time is over, and wh
     (await cli("prune", "--dry-run")).out,
     /would delete the documents of [1-9]\d* requests, the content of [1-9]\d* audit log entries and [1-9]/,
   );
+  await testEnv.idle();
   assert.ok(isOnDisk(data, reason));
   clock.jump(2 * hourMs);
   await testEnv.slack.waitUntil(() => (isOnDisk(data, reason) ? undefined : true), "the words to go", 60_000);

@@ -56,6 +56,7 @@ ${renewal}`;
   const { renew } = company;
   company.renew = async (refreshToken) => ({ kind: "failed", says: "Example IdP did not answer.", refreshToken });
   await signIn(ben, ["dba"]);
+  await testEnv.idle();
   clock.jump(12 * hourMs - 5 * minuteMs);
   await signIn(chloe, ["dba"]);
   await signIn(ana, []);
@@ -72,6 +73,7 @@ for (const isRenewed of [true, false])
     const { testEnv, clock } = here;
     const card = await requestChange(testEnv, ana, "restart shop/payments");
     await approve(testEnv, ben, card);
+    await testEnv.idle();
     clock.jump(6 * minuteMs);
     await approve(testEnv, chloe, card);
     assert.match(await sendCommand(testEnv, ana, "approvals"), /restart/i);
@@ -87,6 +89,7 @@ test("an approved request waits for the renewal of an approver's groups, and kee
   const card = await requestChange(testEnv, ana, "restart shop/payments");
   await sendCommand(testEnv, ana, "halt because of a drill");
   for (const voter of [ben, chloe]) await approve(testEnv, voter, card);
+  await testEnv.idle();
   clock.jump(6 * minuteMs);
   await sendCommand(testEnv, ana, "unhalt because the drill is over");
   await withFastTime(clock, until(testEnv, card, /who approved it, have expired and are not renewed yet/));

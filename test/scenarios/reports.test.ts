@@ -51,6 +51,7 @@ function buttonOf(blocks: unknown, label: string): string {
 test("a report comes at its time, read by impersonation where everybody else is the bot, and who presses its buttons asks", async (t) => {
   const { testEnv, clock } = await reporting(t);
   await testEnv.startBot({ clock });
+  await testEnv.idle();
   assert.equal(reportsIn(testEnv).length, 0, "what was due before there was a report does not come");
   testEnv.cluster.forgetRequests();
   clock.jump(untilNoon(clock) + 1_000);
@@ -69,6 +70,7 @@ test("a report comes at its time, read by impersonation where everybody else is 
     [],
     "not as the account",
   );
+  await testEnv.idle();
   clock.jump(dayMs);
   await reported(testEnv, 2);
   await testEnv.stopBot();

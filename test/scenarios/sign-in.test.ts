@@ -113,6 +113,7 @@ test("login links, whoami shows it, its groups count until they are too old, and
   await restart();
   await said(ana, "whoami", /your sign-in \(linked\)/);
   await said(ana, "login", /You are signed in as[\s\S]*at Example IdP since[\s\S]*Sign in again/);
+  await testEnv.idle();
   clock.jump(13 * hour);
   const old = JSON.stringify((await said(ana, "whoami", /until you sign in again/)).blocks);
   assert.match(old, /have expired: they are 13 hours old, and the limit is 12 hours/);
@@ -153,6 +154,7 @@ test("a new Slack account of the same person: refused while the old one is activ
   assert.match(refused.text, /already linked to Slack account U0CHLOE01, which is active/);
   await said(ben, "whoami", /not signed in\. To sign in:[\s\S]*\/ops login/);
 
+  await testEnv.idle();
   testEnv.slack.setUser(chloe, { deleted: true });
   clock.jump(2 * 60_000);
   const relinked = await signIn(ben, "chloe", ["db-admins"]);

@@ -45,6 +45,7 @@ test("Guarantee (delivery): An upgrade window freezes everything outside its sco
     metadata: { namespace: "data", name: "spare" },
   });
   assert.doesNotMatch(await sendCommand(testEnv, ana, `${outside} --dry-run`), /stops it now/);
+  await testEnv.idle();
   clock.jump(30 * minute);
   assert.equal((await posted(testEnv, /is open: 1/)).ts, announced.ts);
   assert.match(await sendCommand(testEnv, ana, outside), /blocked by a freeze: upgrade window for production\/shop/);

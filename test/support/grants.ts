@@ -153,6 +153,7 @@ export async function grantAndApprove(
   const card = await requestChange(here.testEnv, ana, text);
   for (const voter of voters) {
     await approve(here.testEnv, voter, card);
+    await here.testEnv.idle();
     here.clock.jump(rateLimitRefillMs);
   }
   await waitForCardText(here.testEnv, card, /is done and verified/);

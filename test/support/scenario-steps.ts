@@ -9,7 +9,7 @@ import { deployment } from "../../demo/cluster/seed/workload.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { findBot } from "../../src/app/server/control-client.ts";
 import type { AuditRecord } from "../../src/core/records/audit.ts";
-import type { JumpClock } from "./jump-clock.ts";
+import { isDefaultSuite, type JumpClock } from "./jump-clock.ts";
 import { longPause, pause } from "./pause.ts";
 import { ana, type BotEnv, eve, type TestEnv, writesOf } from "./test-env.ts";
 
@@ -34,11 +34,12 @@ export async function waitForFirstRevision(cluster: SampleCluster, name: string)
 /** What refills Slack's pace: posts and updates wait for nobody after a jump by this much. */
 export const rateLimitRefillMs = 9_000;
 
-/** Time goes on at once; a refused command afterwards makes the bot look at what has fallen due. */
+/** Time goes on once the bot has caught up; a refused command afterwards makes the bot look at what has fallen due. */
 export async function advanceTime(
   here: { readonly testEnv: TestEnv; readonly clock: JumpClock },
   ms: number,
 ): Promise<void> {
+  if (isDefaultSuite) await here.testEnv.idle();
   here.clock.jump(ms);
   await here.testEnv.slack.as(eve).command("#general", "/ops", "restart shop/nothing-of-that-name");
 }

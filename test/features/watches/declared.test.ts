@@ -79,7 +79,9 @@ test("Guarantee (watches): A watch until healthy tells one person once, also aft
   await bot.eventually(() => directs(ana).length > 1 && directs(ben).length > 0, 8_000);
   assert.match(directs(ana)[1], /checkout is healthy: \d of \d ready/);
   assert.match(directs(ben)[0], /You may no longer read it/);
+  await bot.idle();
   bot.clock.jump(5 * hourMs);
   assert.doesNotMatch(await type(ana, "watches"), /checkout/);
+  await bot.idle();
   assert.deepEqual([directs(ana).length, directs(ben).length, bot.posts(/./).length], [2, 1, 0]);
 });

@@ -43,6 +43,7 @@ test("a watch beside incidents", async (t) => {
   await t.test(
     "Guarantee (watches): What outlasts an incident is not posted to a channel that is shared outside",
     async () => {
+      await bot.idle();
       bot.slack.setChannel("#shop", { extShared: true });
       // A check of the rights counts for five seconds.
       bot.clock.jump(6_000);

@@ -36,15 +36,19 @@ test("a topic is checked for changes in its namespace alone, and again after it 
   await bot.posted(/news-first/);
   await bot.type(ana, "watches");
   for (let round = 0; round < 3; round += 1) {
+    await bot.idle();
     bot.clock.jump(2_000);
     await bot.type(ana, "watches");
   }
+  await bot.idle();
   const before = checks();
   bot.cluster.objects.put({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "other", namespace: "data" } });
   for (let round = 0; round < 3; round += 1) {
+    await bot.idle();
     bot.clock.jump(20_000);
     await bot.type(ana, "watches");
   }
+  await bot.idle();
   assert.equal(checks(), before);
   bot.cluster.failNext({ method: "GET", path: "/api/v1/namespaces/shop/configmaps" }, { reset: true, times: 4 });
   bot.news("second");

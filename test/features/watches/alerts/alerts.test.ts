@@ -162,6 +162,7 @@ test("alerts of a watched namespace", async (t) => {
       Object.assign(server, { isDown: false, uptime: new Date(env.clock.now()).toISOString() });
       set({ alertname: "Marker", service: "search" });
       await shows(/Alert Marker/);
+      await env.idle();
       assert.doesNotMatch(about("CPUThrottlingHigh")[0], /Over/);
       env.clock.jump(6 * minuteMs);
       await waitFor(() => env.clock.jump(16_000) ?? /Over after/.test(about("CPUThrottlingHigh")[0]));
@@ -225,6 +226,7 @@ test("alerts beside other topics and channels", async (t) => {
       await shows(/Alert Marker/);
       putEndedJob(objects, cron, Date.now() - 10 * minuteMs, 0);
       await env.says(/Over after .*shop\/export/);
+      await env.idle();
       env.clock.jump(46_000);
       await env.says(/Alert KubePodCrashLooping in shop\/search/);
       assert.deepEqual(about("KubeJobFailed"), []);

@@ -127,6 +127,7 @@ test("CronJobs and validations", { concurrency: true }, async (t) => {
       jobOf(put("pulled", { image: "load:missing" }), "pulled-1");
       ran(objects.get({ kind: "CronJob", namespace: "shop", name: "marker" }), 1, 0);
       await says(/Over after .*shop\/marker/);
+      await env.idle();
       assert.deepEqual([...about("hourly"), ...about("pulled")], []);
       env.clock.jump(6 * minuteMs);
       assert.deepEqual(labelsIn(await says(/CronJob shop\/hourly did not start/)), ["Why?", "Run now", "Mute"]);
