@@ -209,7 +209,12 @@ test("the audit log has the question of each", async () => {
     const question = questions.find((each) => each.reason === reason);
     assert.ok(question !== undefined, reason);
     const typed = questions.find((each) => each.reason === one.typed);
-    asked.push({ ...one, question: { ...question, reason: "OPS-1 a test", dryRun: false }, target: typed.args.target });
+    asked.push({
+      ...one,
+      question: { ...question, reason: "OPS-1 a test", dryRun: false },
+      target: typed.args.target,
+      typedVerb: typed.typed,
+    });
   }
 });
 
@@ -307,7 +312,9 @@ test("Guarantee (policy): Under each release's example policy, no newer command 
           const { who } = one.question;
           const verb = isDeletion ? "delete" : basicVerbs.includes(one.verb.intent) ? one.verb.intent : "apply";
           const places = [makePlace({ cluster: "production", namespace, kind, name })];
-          const older = decidePolicy(policy, { ...one.question, verb, who, now, places, steps: [], implied: [] });
+          // A policy may exempt a command by its name. That holds for it as a step too, where the question names `run`.
+          const basic = { ...one.question, typed: one.typedVerb, verb, who, now, places, steps: [], implied: [] };
+          const older = decidePolicy(policy, basic);
           const steps = (one.question.steps ?? []).map(({ at: _, ...step }) => step);
           const decision = decidePolicy(policy, { ...one.question, steps, now });
           const isEnough =
