@@ -96,7 +96,9 @@ for (const { name, names, json, text } of releases) {
       JSON.parse(readFileSync("deploy/helm/countersign/values.schema.json", "utf8")) as Schema,
     );
     assert.ok(takes(parse(text("values.yaml"))), JSON.stringify(takes.errors));
-    const refused = documentsOf(schema).filter(({ value }) => !takes(value));
+    // The samples ignore `oneOf` and `anyOf`, so the release itself refused some of them.
+    const took = compileSchema<unknown>(schema);
+    const refused = documentsOf(schema).filter(({ value }) => took(value) && !takes(value));
     assert.deepEqual([...new Set(refused.map(({ at }) => at))], []);
     const templates = globSync("deploy/helm/countersign/templates/*")
       .map((file) => readFileSync(file, "utf8"))
