@@ -12,6 +12,7 @@ import { compileSchema } from "../../src/config/compile-schema.ts";
 import type { Schema } from "../../src/core/config/settings.ts";
 import { refusalCodes } from "../../src/core/refusal-codes.ts";
 import { awsSigner } from "../../src/integrations/cloud/index.ts";
+import { sources } from "../architecture/graph.ts";
 import { runCli } from "../cli/capture.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { ana } from "../support/test-env.ts";
@@ -27,7 +28,14 @@ after(async () => {
 const ending = { after: (end: () => Promise<void>) => void endings.push(end) };
 
 /** The operating system and Node give these their meaning. */
-const notOurs = ["PATH", "NODE_COMPILE_CACHE"];
+const notOurs = ["PATH", "NODE_COMPILE_CACHE", "NODE_OPTIONS"];
+
+/** Read only by `init`, or by a cloud's sign-in, which may ask a metadata address. For these the source must name them. */
+const readOnDemand =
+  /^(?:AWS_(?:CONTAINER|DEFAULT_REGION|EC2|PROFILE|ROLE_SESSION|STS)|AZURE_|GOOGLE_EXTERNAL|KUBECONFIG$)/;
+
+const isInSource = (variable: string): boolean =>
+  readOnDemand.test(variable) && sources.some(({ text }) => new RegExp(`\\benv\\.${variable}\\b`).test(text));
 
 // Each is made once for all releases.
 let allRoutes: Promise<Bot> | undefined;
@@ -85,7 +93,9 @@ for (const { name, names, json, text } of releases) {
     variables ??= variablesRead(temporaryDirectory(t));
     const asked = await variables;
     assert.deepEqual(
-      names.environment.filter((variable) => !asked.has(variable) && !notOurs.includes(variable)),
+      names.environment.filter(
+        (variable) => !asked.has(variable) && !notOurs.includes(variable) && !isInSource(variable),
+      ),
       [],
     );
   });
