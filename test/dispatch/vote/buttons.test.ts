@@ -45,6 +45,13 @@ test("whoever presses on a new or moved card before it is on record is told to t
   }
 });
 
+test("a private view is not taken for an approver's copy that is still being posted", async () => {
+  const request = await insert(store, { ...pending(), directTo: ["ann"] });
+  const inDirect = { channelId: "D1", ts: "9.9" };
+  assert.equal(await press(request, inDirect), "request-not-posted");
+  assert.equal(await press(request, { ...inDirect, isPrivate: true }), "forged-vote");
+});
+
 test("nobody is told to try again on a request that ended before its card was on record", async () => {
   const request = await insert(store, { ...pending(), ...unrecorded, state: "cancelled", endedAt: start });
   assert.equal(await press(request, inCardChannel), "request-over");
