@@ -1,10 +1,11 @@
 // The program behind `npm test` and `npm run test:full`. `--help` lists its arguments.
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { readArguments } from "./runner/arguments.ts";
 import { runChild, stopChildrenOnExit } from "./runner/children.ts";
 import { cpuSeconds, readCpu } from "./runner/claims.ts";
 import { formatFailures, formatGroup, formatTotal, print } from "./runner/format.ts";
-import { type Plan, planRun, usage } from "./runner/plan.ts";
+import { planRun, usage } from "./runner/plan.ts";
 import { emptyResult, hasPassed, mergeResults, type Result, withProblem } from "./runner/result.ts";
 import { childEnvironment, formatFlaky, retryFailedFiles } from "./runner/retry.ts";
 import { groupFiles } from "./runner/selection.ts";
@@ -16,19 +17,6 @@ const checks: Readonly<Record<string, readonly string[]>> = {
   types: ["tsc", "--incremental", "--tsBuildInfoFile", "node_modules/.cache/types.tsbuildinfo"],
   lint: ["biome", "check", "."],
 };
-
-function readPlan(args: readonly string[]): Plan {
-  if (args.includes("--help")) {
-    print(usage);
-    process.exit(0);
-  }
-  try {
-    return planRun(args);
-  } catch (error) {
-    process.stderr.write(`${(error as Error).message}\n\n${usage}\n`);
-    process.exit(2);
-  }
-}
 
 function makeSettings(): ShardSettings {
   const scratch = makeScratch();
@@ -72,7 +60,7 @@ function printCosts(files: readonly string[], claims: string): void {
     print(`${seconds.toFixed(2).padStart(7)} ${file}`);
 }
 
-const plan = readPlan(process.argv.slice(2));
+const plan = readArguments(planRun, usage);
 stopChildrenOnExit();
 const settings = makeSettings();
 const results = await Promise.all([

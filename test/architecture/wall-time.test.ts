@@ -21,7 +21,8 @@ test("no assertion limits wall time", () => {
   const found = globSync("test/**/*.ts")
     .filter((file) => !file.startsWith("test/released/") && !import.meta.filename.endsWith(file))
     .flatMap((file) => wallTimeLimits(readFileSync(file, "utf8")).map((assertion) => `${file}: ${assertion}`));
-  const instead = "Limit CPU time (test/support/cpu-time.ts), hold the timers (held-clock.ts), or assert an order.";
+  const instead =
+    "Limit CPU time (test/support/cpu-time.ts), hold the timers (test/support/held-clock.ts), or assert an order.";
   assert.deepEqual(found, [], `${found.join("\n")}\n${instead}`);
 });
 

@@ -26,7 +26,8 @@ export const tierNames = (isAll: boolean): readonly string[] =>
   ciTiers.map(({ name }) => name).filter((name) => isAll || name === "default" || name in shortRun);
 
 export const usage = `.ci/run [TIER...]         the short run: ${tierNames(false).join(", ")}
-.ci/run --all [TIER...]   every file of ${tierNames(true).join(", ")}`;
+.ci/run --all [TIER...]   every file of ${tierNames(true).join(", ")}
+docs/develop/ci.md says what each has.`;
 
 /** Throws a sentence for the user on a wrong argument. */
 export function planCi(args: readonly string[]): CiPlan {

@@ -2,28 +2,16 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { readArguments } from "../runner/arguments.ts";
 import { runChild, stopChildrenOnExit } from "../runner/children.ts";
 import { print } from "../runner/format.ts";
 import { installedPackage } from "../support/installed.ts";
 import { isInstalled } from "./debian.ts";
 import { executeCi, hasPassed, type Machine, type Row } from "./execute.ts";
-import { type CiPlan, planCi, usage } from "./plan.ts";
+import { planCi, usage } from "./plan.ts";
 import { formatSummary } from "./summary.ts";
 
-function readPlan(args: readonly string[]): CiPlan {
-  if (args.includes("--help")) {
-    print(usage);
-    process.exit(0);
-  }
-  try {
-    return planCi(args);
-  } catch (error) {
-    process.stderr.write(`${(error as Error).message}\n\n${usage}\n`);
-    process.exit(2);
-  }
-}
-
-const plan = readPlan(process.argv.slice(2));
+const plan = readArguments(planCi, usage);
 stopChildrenOnExit();
 const logs = mkdtempSync(join(tmpdir(), "countersign-ci-"));
 process.on("exit", () => rmSync(logs, { recursive: true, force: true }));

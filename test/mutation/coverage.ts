@@ -1,8 +1,9 @@
-// Finds out which tests set off which guards, by one run of each test file, and keeps that until the file changes.
+// Finds out which tests set off which guards, by one run of each test file, and keeps that until it or the guards change.
 import { hash } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { print } from "../runner/format.ts";
+import { formatCount, print } from "../runner/format.ts";
+import type { Guard } from "./guards.ts";
 import { type Runner, shareOut } from "./runner.ts";
 import type { TestRun } from "./tracked-test.ts";
 
@@ -14,6 +15,8 @@ export interface CoveringTest extends TestRun {
 
 interface FileCoverage {
   readonly hash: string;
+  /** By source file, the hash of its guards at that time. */
+  readonly guards: Readonly<Record<string, string>>;
   readonly setUpMs: number;
   readonly runs: readonly TestRun[];
 }
@@ -24,9 +27,20 @@ export const coverageFolder = "node_modules/.cache/mutation";
 export async function measureCoverage(
   files: readonly string[],
   runners: readonly Runner[],
+  { all, wanted }: { readonly all: readonly Guard[]; readonly wanted: readonly Guard[] },
 ): Promise<readonly CoveringTest[]> {
-  const missing = files.filter((file) => readCoverage(file) === null);
-  if (missing.length > 0) print(`Running ${missing.length} test files, to see which guards each test sets off.`);
+  const guards = Object.fromEntries(
+    [...Map.groupBy(all, ({ file }) => file)].map(([file, own]) => [
+      file,
+      hash("sha256", own.map(({ id }) => id).join()),
+    ]),
+  );
+  const missing = files.filter((file) => {
+    const known = readCoverage(file)?.guards;
+    return wanted.some((guard) => known?.[guard.file] !== guards[guard.file]);
+  });
+  if (missing.length > 0)
+    print(`Running ${formatCount(missing.length, "test file")}, to see which guards each test sets off.`);
   await shareOut(missing, runners, async (file, runner) => {
     const began = performance.now();
     const runs = await runner.run({ file });
@@ -37,7 +51,7 @@ export async function measureCoverage(
     for (const { test, error } of runs) if (error !== null) print(`Fails with all guards: ${file}: ${test}\n${error}`);
     if (runs.length === 0) print(`No test ran: ${file}`);
     mkdirSync(dirname(pathOf(file)), { recursive: true });
-    writeFileSync(pathOf(file), JSON.stringify({ hash: hashOf(file), setUpMs, runs } satisfies FileCoverage));
+    writeFileSync(pathOf(file), JSON.stringify({ hash: hashOf(file), guards, setUpMs, runs } satisfies FileCoverage));
   });
   return files.flatMap((file) => {
     const { runs = [], setUpMs = 0 } = readCoverage(file) ?? {};

@@ -1,11 +1,11 @@
 // The mutation run: which conditions it takes for guards, when it calls one noticed, and that its reasons are current.
 import assert from "node:assert/strict";
-import { mkdirSync, symlinkSync } from "node:fs";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { test } from "node:test";
 import { makeProject } from "../runner/project.ts";
-import { auditedFiles, findGuards, guardsOf } from "./guards.ts";
-import { readReasons } from "./reasons.ts";
+import { findGuards } from "./guards.ts";
+import { planMutation } from "./plan.ts";
 
 const found = (text: string) => findGuards("a.ts", text).map(({ id, disabled }) => `${id.slice(5)} => ${disabled}`);
 
@@ -30,9 +30,14 @@ for (const [text, expected] of [
   test(`the guards of ${text}`, () => assert.deepEqual(found(text), expected));
 
 test("each reason names a guard that exists, in a sentence", () => {
-  const ids = new Set(guardsOf(auditedFiles()).map(({ id }) => id));
-  const wrong = [...readReasons()].filter(([id, reason]) => !ids.has(id) || !/^.{20,}\.$/s.test(reason));
-  assert.deepEqual(wrong, []);
+  assert.ok(planMutation([]).reasons.size > 0);
+});
+
+test("a place is a folder, a file or a line, and a wrong one is told what there is", () => {
+  const filesAt = (place: string) => new Set(planMutation([place]).guards.map(({ file }) => file));
+  assert.deepEqual(filesAt("./src/app"), new Set(["src/app/tracing/traced.ts"]));
+  assert.throws(() => filesAt("src/app/tracing/traced.ts:1"), /are in the lines \d+/);
+  assert.throws(() => filesAt("src/cli.ts"), /has no guard in src\/cli\.ts/);
 });
 
 const project = {
@@ -68,4 +73,8 @@ test("a guard counts as noticed only if a test fails without it and passes with 
   assert.deepEqual(verdicts, ["types", "test", "SURVIVED", "SURVIVED", "reason"], output);
   assert.match(output, /5 guards: 1 noticed by a test, 1 by the type checker, 1 with a reason why not, 2 survived/);
   assert.equal(code, 1);
+
+  writeFileSync(join(directory, "src/vote.ts"), project["src/vote.ts"].replace("voter.trim()", "voter"));
+  const reworded = await start("test/mutation/run.ts", ["src/vote.ts:3", "--workers", "1"]).ended;
+  assert.match(reworded.output, /1 guard: 1 noticed by a test/);
 });

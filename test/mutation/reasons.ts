@@ -1,14 +1,19 @@
 // Reads the reasons why no test can notice that a guard is disabled.
 import { globSync, readFileSync } from "node:fs";
-import { parse } from "yaml";
+import { parseDocument } from "yaml";
 
 /** By the guard's id. Each file of `reasons/` maps source files to `FUNCTION: CONDITION` and its reason. */
-export function readReasons(): ReadonlyMap<string, string> {
-  return new Map(
-    globSync("test/mutation/reasons/*.yaml").flatMap((path) =>
-      Object.entries(parse(readFileSync(path, "utf8")) as Record<string, Record<string, string>>).flatMap(
-        ([file, reasons]) => Object.entries(reasons).map(([guard, reason]) => [`${file} ${guard}`, reason] as const),
-      ),
-    ),
+export const readReasons = (): ReadonlyMap<string, string> =>
+  new Map(globSync("test/mutation/reasons/*.yaml").flatMap(readFile));
+
+function readFile(path: string): readonly (readonly [string, string])[] {
+  const document = parseDocument(readFileSync(path, "utf8"));
+  const [error] = document.errors;
+  if (error !== undefined) throw new Error(`${path}: ${error.message}`);
+  return Object.entries<Record<string, unknown>>(document.toJS()).flatMap(([file, reasons]) =>
+    Object.entries(reasons).map(([guard, reason]) => {
+      if (typeof reason !== "string" || !reason.endsWith(".")) throw new Error(`${path}: '${guard}' needs a sentence.`);
+      return [`${file} ${guard}`, reason] as const;
+    }),
   );
 }
