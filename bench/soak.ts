@@ -87,7 +87,7 @@ export function measure({
           name: "soak.late-answers",
           value: late,
           unit: "count",
-          bound: atMost(minutes * perSecond * 60 * maxLateShare),
+          bound: atMost(speed === 1 ? 0 : minutes * perSecond * 60 * maxLateShare),
           decides: true,
         },
         { name: "soak.peak-memory", value: bot.peakBytes() / 1_000_000, unit: "MB" },
