@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { globSync, readFileSync } from "node:fs";
 import { test } from "node:test";
+import { setImmediate } from "node:timers/promises";
 import { parse } from "yaml";
 import { findTierFiles } from "../runner/tiers.ts";
 import { executeCi, hasPassed, type Machine } from "./execute.ts";
@@ -9,12 +10,13 @@ import { planCi, tierNames } from "./plan.ts";
 import { shortRun } from "./short-run.ts";
 import { formatSummary } from "./summary.ts";
 
-/** Each command takes ten seconds. One that `failing` matches fails. */
+/** Each command takes ten seconds, but those of the default tests, which run beside the others. One that `failing` matches fails. */
 async function runCi(args: readonly string[], { failing = /^$/, isInstalled = true, flaky = "" } = {}) {
   const calls: string[] = [];
   let seconds = 0;
   const end = async (call: string) => {
-    seconds += 10;
+    await setImmediate();
+    if (!call.startsWith("nice -n 10")) seconds += 10;
     return !failing.test(call);
   };
   const machine: Machine = {
@@ -29,19 +31,20 @@ async function runCi(args: readonly string[], { failing = /^$/, isInstalled = tr
   };
   const plan = planCi(args);
   const rows = await executeCi(plan, machine);
-  return { calls, hasPassed: hasPassed(rows), summary: formatSummary(plan, rows, flaky) };
+  return { calls, hasPassed: hasPassed(rows), summary: formatSummary(plan, { rows, seconds, flaky }) };
 }
 
-const scriptsIn = (calls: readonly string[]) => calls.flatMap((call) => /^npm (?:run )?(\S+)/.exec(call)?.[1] ?? []);
+const scriptsIn = (calls: readonly string[]) =>
+  calls.flatMap((call) => /\bnpm (?:run )?(\S+)/.exec(call)?.[1] ?? []).toSorted();
 
 test("the short run has the README's command, all other default tests, and the listed files of four tiers", async () => {
   const { calls, hasPassed } = await runCi([]);
   assert.deepEqual(scriptsIn(calls), [
     "test",
-    "test:full",
-    "test:postgres",
     "test:browser",
     "test:faults",
+    "test:full",
+    "test:postgres",
     "test:real",
   ]);
   for (const [tier, files] of Object.entries(shortRun)) {
@@ -61,8 +64,8 @@ test("--all runs every test script but the mutation run once, and names no files
   const { calls } = await runCi(["--all"]);
   const scripts = Object.keys(JSON.parse(readFileSync("package.json", "utf8")).scripts);
   const wanted = scripts.filter((name) => /^(test|bench)/.test(name) && name !== "test:mutation");
-  assert.deepEqual(scriptsIn(calls).toSorted(), wanted.toSorted());
-  assert.doesNotMatch(calls.filter((call) => call.startsWith("npm")).join(" "), /\.ts\b/);
+  assert.deepEqual(scriptsIn(calls), wanted.toSorted());
+  assert.doesNotMatch(calls.filter((call) => call.includes("npm ")).join(" "), /\.ts\b/);
 });
 
 test("the run ends with each tier's seconds, what was left out, and the files that needed a second try", async () => {
@@ -70,16 +73,24 @@ test("the run ends with each tier's seconds, what was left out, and the files th
   assert.match(summary, /^Left out of real: .*\bspark\b/m);
   assert.match(summary, /^real +10 {2}passed +\d+ files left out$/m);
   assert.match(summary, /^controllers +0 {2}left out$/m);
-  assert.match(summary, /^the short run +80 {2}passed .*\n\nFLAKY: one file$/m);
+  assert.match(summary, /^the short run +60 {2}passed .*\n\nFLAKY: one file$/m);
 });
 
 test("a tier that fails fails the run, is not repeated, and does not stop the others", async () => {
   const passing = await runCi(["--all"]);
   for (const script of scriptsIn(passing.calls)) {
-    const { calls, hasPassed, summary } = await runCi(["--all"], { failing: new RegExp(`^npm (run )?${script}( |$)`) });
+    const { calls, hasPassed, summary } = await runCi(["--all"], { failing: new RegExp(`npm (run )?${script}( |$)`) });
     assert.deepEqual([calls, hasPassed], [passing.calls, false], script);
     assert.match(summary, /^the whole run +\d+ {2}FAILED/m);
   }
+});
+
+test("only the default tests run beside another tier, and at a lower priority", async () => {
+  const { calls } = await runCi(["--all"]);
+  assert.deepEqual(
+    calls.filter((call) => /^beside: .*npm /.test(call)),
+    ["beside: nice -n 10 npm test", "beside: nice -n 10 npm run test:full -- --skip-quick"],
+  );
 });
 
 test("a tier whose programs can't be had is not run, and fails the run", async () => {

@@ -1,4 +1,4 @@
-// Runs the tiers of a plan one after another, so that only one of them has servers running at a time.
+// Runs the tiers with real servers one after another, and the default tests beside them in the time that they leave.
 import type { DebianPackage } from "./debian.ts";
 import { installCommand } from "./debian.ts";
 import type { CiPlan, PlannedTier } from "./plan.ts";
@@ -50,19 +50,22 @@ export async function executeCi({ tiers }: CiPlan, machine: Machine): Promise<re
     (tier.programs.length === 0 || (await built())) &&
     (!tier.usesPackage || (await packed()));
 
-  for (const tier of tiers) {
-    const { name, commands, leftOut } = tier;
-    if (commands.length === 0) rows.push({ name, seconds: 0, result: "left out", note: "" });
-    else if (!(await isReady(tier)))
-      rows.push({ name, seconds: 0, result: "NOT RUN", note: "what it needs is missing" });
-    else
-      for (const command of commands) {
-        const note =
-          commands.length > 1 ? command.join(" ") : leftOut.length > 0 ? `${leftOut.length} files left out` : "";
-        await step(name, note, () => machine.run(command));
-      }
-  }
-  return rows;
+  const runTier = async (tier: PlannedTier): Promise<void> => {
+    const { name, commands, leftOut, runsBeside } = tier;
+    if (commands.length === 0) return void rows.push({ name, seconds: 0, result: "left out", note: "" });
+    if (!(await isReady(tier)))
+      return void rows.push({ name, seconds: 0, result: "NOT RUN", note: "what it needs is missing" });
+    for (const command of commands)
+      if (runsBeside)
+        await step(name, `${command.join(" ")}, beside the others`, machine.start(["nice", "-n", "10", ...command]));
+      else await step(name, leftOut.length > 0 ? `${leftOut.length} files left out` : "", () => machine.run(command));
+  };
+  const runInTurn = async (chosen: readonly PlannedTier[]): Promise<void> => {
+    for (const tier of chosen) await runTier(tier);
+  };
+  await Promise.all([...Map.groupBy(tiers, ({ runsBeside }) => runsBeside).values()].map(runInTurn));
+  const place = ({ name }: Row): number => tiers.findIndex((tier) => tier.name === name);
+  return rows.toSorted((a, b) => place(a) - place(b));
 }
 
 export const hasPassed = (rows: readonly Row[]): boolean =>

@@ -13,6 +13,7 @@ export interface PlannedTier {
   readonly packages: readonly DebianPackage[];
   readonly programs: readonly ComponentName[];
   readonly usesPackage: boolean;
+  readonly runsBeside: boolean;
   /** The files that a tier which runs leaves to `--all`. */
   readonly leftOut: readonly string[];
 }
@@ -41,7 +42,8 @@ export function planCi(args: readonly string[]): CiPlan {
   return { isAll: values.all, tiers };
 }
 
-function planTier({ name, commands, needs, needsForAll, usesPackage }: CiTier, { all }: { all: boolean }): PlannedTier {
+function planTier(tier: CiTier, { all }: { readonly all: boolean }): PlannedTier {
+  const { name, commands, needs, needsForAll, usesPackage, runsBeside } = tier;
   const files = all ? undefined : shortRun[name];
   const needed = all ? [needs, needsForAll] : [needs];
   return {
@@ -50,10 +52,11 @@ function planTier({ name, commands, needs, needsForAll, usesPackage }: CiTier, {
     packages: needed.flatMap((one) => one?.packages ?? []),
     programs: needed.flatMap((one) => one?.programs ?? []),
     usesPackage: usesPackage === true,
+    runsBeside: runsBeside === true,
     leftOut: files === undefined ? [] : findTierFiles(name).filter((file) => !files.includes(file)),
   };
 }
 
 function leaveOut({ name }: CiTier): PlannedTier {
-  return { name, commands: [], packages: [], programs: [], usesPackage: false, leftOut: [] };
+  return { name, commands: [], packages: [], programs: [], usesPackage: false, runsBeside: false, leftOut: [] };
 }

@@ -37,10 +37,7 @@ const machine: Machine = {
   start(command) {
     const logFile = join(mkdtempSync(join(logs, "beside-")), "output");
     const running = passes(command, { logFile });
-    return () => {
-      print(`\n== ${command.join(" ")}`);
-      return running.finally(() => print(readFileSync(logFile, "utf8").trimEnd()));
-    };
+    return () => running.finally(() => print(`\n== ${command.join(" ")}\n${readFileSync(logFile, "utf8").trimEnd()}`));
   },
   isInstalled,
   installPackage: () => installedPackage().then(() => true, fail),
@@ -49,5 +46,5 @@ const machine: Machine = {
 
 const npmCi: Row = { name: "npm ci", seconds: Number(process.env.CI_INSTALL_SECONDS ?? 0), result: "passed", note: "" };
 const rows = [npmCi, ...(await executeCi(plan, machine))];
-print(formatSummary(plan, rows, readFileSync(flakyLog, "utf8")));
+print(formatSummary(plan, { rows, seconds: npmCi.seconds + process.uptime(), flaky: readFileSync(flakyLog, "utf8") }));
 process.exit(hasPassed(rows) ? 0 : 1);

@@ -3,7 +3,15 @@ import { basename } from "node:path";
 import { hasPassed, type Row } from "./execute.ts";
 import type { CiPlan } from "./plan.ts";
 
-export function formatSummary({ isAll, tiers }: CiPlan, rows: readonly Row[], flaky: string): string {
+export interface CiResult {
+  readonly rows: readonly Row[];
+  /** Less than the rows' sum, since some ran side by side. */
+  readonly seconds: number;
+  /** The lines that the runners wrote. */
+  readonly flaky: string;
+}
+
+export function formatSummary({ isAll, tiers }: CiPlan, { rows, seconds, flaky }: CiResult): string {
   const leftOut = tiers
     .filter((tier) => tier.leftOut.length > 0)
     .map(
@@ -11,7 +19,7 @@ export function formatSummary({ isAll, tiers }: CiPlan, rows: readonly Row[], fl
     );
   const total: Row = {
     name: isAll ? "the whole run" : "the short run",
-    seconds: rows.reduce((sum, { seconds }) => sum + seconds, 0),
+    seconds,
     result: hasPassed(rows) ? "passed" : "FAILED",
     note: isAll ? "" : ".ci/run --all runs what was left out",
   };

@@ -17,6 +17,8 @@ export interface CiTier {
   readonly needsForAll?: Needs;
   /** It runs the packed and installed program. */
   readonly usesPackage?: true;
+  /** It runs beside the others, at a lower priority. Only for tests on the idle clock. */
+  readonly runsBeside?: true;
 }
 
 /** Those that need Go programs come last, so that a new machine builds them meanwhile. */
@@ -26,6 +28,7 @@ export const ciTiers: readonly CiTier[] = [
     name: "default",
     commands: [["test"], ["run", "test:full", "--", "--skip-quick"]],
     needs: { packages: ["procps"] },
+    runsBeside: true,
   },
   {
     name: "postgres",
