@@ -21,9 +21,10 @@ async function runCi(args: readonly string[], { failing = /^$/, isInstalled = tr
   };
   const machine: Machine = {
     run: (command) => end(calls[calls.push(command.join(" ")) - 1] ?? ""),
-    start(command) {
-      calls.push(`beside: ${command.join(" ")}`);
-      return () => end(command.join(" "));
+    start(command, niceness) {
+      const call = `nice -n ${niceness} ${command.join(" ")}`;
+      calls.push(`beside: ${call}`);
+      return () => end(call);
     },
     isInstalled: () => isInstalled,
     installPackage: () => end(calls[calls.push("pack") - 1] ?? ""),

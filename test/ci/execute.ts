@@ -14,7 +14,7 @@ export interface Machine {
   /** Whether the command passed. */
   run(command: readonly string[]): Promise<boolean>;
   /** Starts the command beside the others. The returned function waits for it, and prints its output. */
-  start(command: readonly string[]): () => Promise<boolean>;
+  start(command: readonly string[], niceness: number): () => Promise<boolean>;
   isInstalled(name: DebianPackage): boolean;
   installPackage(): Promise<boolean>;
   seconds(): number;
@@ -36,14 +36,14 @@ export async function executeCi({ tiers }: CiPlan, machine: Machine): Promise<re
   const missing = [...new Set(tiers.flatMap(({ packages }) => packages))].filter((name) => !machine.isInstalled(name));
   const programs = [...new Set(tiers.flatMap((tier) => tier.programs))];
   // Both start now, and take what time the first tiers leave. Their rows show how long a tier still had to wait.
-  const build = ["nice", "-n", "19", "node", "test/cluster/build.ts", ...programs];
+  const build = ["node", "test/cluster/build.ts", ...programs];
   const nothing = async (): Promise<boolean> => true;
   const installed = once(
     "Debian packages",
     "waited for",
-    missing.length ? machine.start(installCommand(missing)) : nothing,
+    missing.length ? machine.start(installCommand(missing), 0) : nothing,
   );
-  const built = once("Go programs", "waited for", programs.length > 0 ? machine.start(build) : nothing);
+  const built = once("Go programs", "waited for", programs.length > 0 ? machine.start(build, 19) : nothing);
   const packed = once("npm package", "built, packed and installed", () => machine.installPackage());
   const isReady = async (tier: PlannedTier): Promise<boolean> =>
     (!tier.packages.some((name) => missing.includes(name)) || (await installed())) &&
@@ -56,8 +56,7 @@ export async function executeCi({ tiers }: CiPlan, machine: Machine): Promise<re
     if (!(await isReady(tier)))
       return void rows.push({ name, seconds: 0, result: "NOT RUN", note: "what it needs is missing" });
     for (const command of commands)
-      if (runsBeside)
-        await step(name, `${command.join(" ")}, beside the others`, machine.start(["nice", "-n", "10", ...command]));
+      if (runsBeside) await step(name, `${command.join(" ")}, beside the others`, machine.start(command, 10));
       else await step(name, leftOut.length > 0 ? `${leftOut.length} files left out` : "", () => machine.run(command));
   };
   const runInTurn = async (chosen: readonly PlannedTier[]): Promise<void> => {

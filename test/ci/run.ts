@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { readArguments } from "../runner/arguments.ts";
-import { runChild, stopChildrenOnExit } from "../runner/children.ts";
+import { type ChildOptions, runChild, stopChildrenOnExit } from "../runner/children.ts";
 import { print } from "../runner/format.ts";
 import { installedPackage } from "../support/installed.ts";
 import { isInstalled } from "./debian.ts";
@@ -26,7 +26,7 @@ function fail(error: unknown): false {
   return false;
 }
 
-const passes = ([program = "", ...args]: readonly string[], more: { logFile?: string } = {}): Promise<boolean> =>
+const passes = ([program = "", ...args]: readonly string[], more: Partial<ChildOptions> = {}): Promise<boolean> =>
   runChild(program, args, { env: process.env, ...more }).then((code) => code === 0, fail);
 
 const machine: Machine = {
@@ -34,9 +34,9 @@ const machine: Machine = {
     print(`\n== ${command.join(" ")}`);
     return passes(command);
   },
-  start(command) {
+  start(command, niceness) {
     const logFile = join(mkdtempSync(join(logs, "beside-")), "output");
-    const running = passes(command, { logFile });
+    const running = passes(command, { logFile, niceness });
     return () => running.finally(() => print(`\n== ${command.join(" ")}\n${readFileSync(logFile, "utf8").trimEnd()}`));
   },
   isInstalled,

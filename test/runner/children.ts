@@ -1,14 +1,16 @@
 // Starts the runner's child processes, and ends them with all their descendants when the runner is stopped.
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, existsSync, openSync, readdirSync, readFileSync } from "node:fs";
-import { constants } from "node:os";
+import { closeSync, existsSync, openSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { constants, getPriority, setPriority } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 
 export interface ChildOptions {
   readonly env: NodeJS.ProcessEnv;
   /** Takes standard output and error. Without it they go where the runner's go. */
   readonly logFile?: string;
+  /** As for `nice`. By default the runner's own. */
+  readonly niceness?: number;
 }
 
 interface ProcessEntry {
@@ -32,10 +34,22 @@ export async function runChild(program: string, args: readonly string[], options
   if (output !== "inherit") closeSync(output);
   const { pid } = child;
   if (pid !== undefined) running.add(pid);
+  const { niceness = getPriority() } = options;
+  if (pid !== undefined && niceness > 0) lowerPriority(pid, niceness);
   const [code, signal] = (await once(child, "exit")) as [number | null, NodeJS.Signals];
   if (isStopping) return new Promise(() => undefined);
   if (pid !== undefined && running.delete(pid)) send(-pid, "SIGKILL");
   return code ?? 128 + constants.signals[signal];
+}
+
+/** Linux shares the cores among sessions first, and each child has a session of its own. So that gets the niceness too. */
+function lowerPriority(pid: number, niceness: number): void {
+  try {
+    setPriority(pid, niceness);
+    writeFileSync(`/proc/${pid}/autogroup`, String(niceness), { flag: "r+" });
+  } catch {
+    // The child has ended, or the system has no such setting or refuses it. The run is then only slower.
+  }
 }
 
 /** From now on a signal, or a fault of the runner, ends all children before this process exits. */
