@@ -40,7 +40,7 @@ export interface Tickets {
 
 interface Held<T> {
   readonly value: T;
-  readonly until: number;
+  until: number;
   left: number;
 }
 
@@ -68,7 +68,12 @@ export function makeTickets(clock: Clock, newSecret: () => string): Tickets {
   return {
     newTrigger: (trigger) => {
       const id = `${clock.now()}.${TEAM_NUMBER}.${newSecret()}`;
-      keep(triggers, id, { value: trigger, until: clock.now() + TRIGGER_MS, left: 1 });
+      const held: Held<Trigger> = { value: trigger, until: Infinity, left: 1 };
+      // By a timer, which a test's clock holds back while the bot is busy.
+      clock.after(TRIGGER_MS + 1, () => {
+        held.until = -Infinity;
+      });
+      keep(triggers, id, held);
       return id;
     },
     exchangeTrigger: (id) => exchange(triggers.get(id)),

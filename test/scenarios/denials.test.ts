@@ -53,22 +53,28 @@ test("two denials end it where two are asked for, a veto ends it alone, and a de
   assert.match((await until(testEnv, two, "waits to be approved")).text, /waits/, "one denial is not enough");
   await testEnv.vote(finn, two, "deny", "nor later");
   await until(testEnv, two, "was denied");
+  await testEnv.idle();
   clock.jump(rateLimitRefillMs);
 
   const veto = await ask(testEnv, "restart shop/veto", "veto");
   await testEnv.vote(eve, veto, "deny", "security says no");
   await until(testEnv, veto, /was denied.*security says no/s);
+  await testEnv.idle();
   clock.jump(rateLimitRefillMs);
 
   const back = await ask(testEnv, "restart shop/back", "back");
   await testEnv.vote(ben, back, "deny", "wait");
   await until(testEnv, back, "Take my vote back");
+  await testEnv.idle();
   clock.jump(rateLimitRefillMs);
   await testEnv.press(ben, back, "withdraw-vote");
+  await testEnv.idle();
   await testEnv.vote(finn, back, "deny", "wait as well");
   await until(testEnv, back, "wait as well");
+  await testEnv.idle();
   clock.jump(rateLimitRefillMs);
   await testEnv.press(finn, back, "withdraw-vote");
+  await testEnv.idle();
   await testEnv.vote(ben, back, "approve");
   await testEnv.vote(finn, back, "approve");
   await until(testEnv, back, "is done and verified");
@@ -87,6 +93,7 @@ test("an approval taken back below the threshold stops what has not started", as
   await testEnv.vote(ben, card, "approve");
   await testEnv.vote(finn, card, "approve");
   await until(testEnv, card, "All changes are halted");
+  await testEnv.idle();
   clock.jump(rateLimitRefillMs);
   await testEnv.press(finn, card, "withdraw-vote");
   await until(testEnv, card, "Waiting for 1 approval from payments-leads or platform");

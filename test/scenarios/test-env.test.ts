@@ -66,6 +66,18 @@ test("idle waits until the bot has caught up", async (t) => {
   });
 });
 
+test("a form still opens after a stall that is longer than Slack's three seconds", async (t) => {
+  const testEnv = await startTestEnv(t);
+  await testEnv.startBot();
+  const card = await requestChange(testEnv, ana, "restart shop/cart because it leaks");
+  await testEnv.idle();
+  const pressed = testEnv.press(ben, card, "open-approve");
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3_100);
+  await pressed;
+  await testEnv.idle();
+  assert.equal(testEnv.slack.modalsOf(ben).length, 1);
+});
+
 for (const [name, options, isCalledSlow] of [
   ["the default clock", {}, false],
   ["the system's clock", { clock: systemClock }, true],
