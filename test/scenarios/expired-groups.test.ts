@@ -76,6 +76,7 @@ test("so do votes, buttons, the list of approvals, Home and agents' tools", asyn
     [dev, "open-approve"],
     [dev, "start-looking"],
   ]) {
+    await testEnv.idle();
     const before = slack.ephemerals(user).length;
     await testEnv.press(user, card, button);
     const said = () => JSON.stringify([slack.ephemerals(user).slice(before), slack.modalsOf(user)]);
