@@ -10,7 +10,7 @@ export interface ManifestLimits {
   readonly aliases: number;
   /** Values after all aliases are written out; a longer document may have as many as it has characters. */
   readonly nodes: number;
-  /** The parsing time for each half megabyte, counted from when the worker gets the text. */
+  /** The parsing time for each half megabyte. It is over when both the clock and the CPU time of the process say so. */
   readonly deadlineMs: number;
 }
 

@@ -81,7 +81,15 @@ function ask<T>(worker: Worker, job: Job): Promise<Outcome<T>> {
     };
     const onMessage = (answer: T) => end({ kind: "answer", answer });
     const onLost = () => end({ kind: "lost", refusal: tooSlow(deadlineMs) });
-    const timer = setTimeout(onLost, deadlineMs);
+    const cpuAtStart = process.cpuUsage();
+    // A throttled process is slow with every text, so only the time in which it ran counts against this one.
+    const onDue = () => {
+      const { user, system } = process.cpuUsage(cpuAtStart);
+      const leftMs = deadlineMs - (user + system) / 1_000;
+      if (leftMs > 0) timer = setTimeout(onDue, leftMs);
+      else onLost();
+    };
+    let timer = setTimeout(onDue, deadlineMs);
     worker.on("message", onMessage).on("error", onLost).on("exit", onLost);
     worker.postMessage(job);
   });

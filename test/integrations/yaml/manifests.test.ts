@@ -186,10 +186,14 @@ describe("bombs are refusals, and the main loop goes on", () => {
   test("a text after a slow one is read", async () => {
     const generous = openManifests({ deadlineMs: 1_500, nodes: 10_000_000, aliases: 10_000_000, depth: 1_000_000 });
     assert.ok(isRefusal(await generous.read(hostileYaml["a billion laughs"])));
-    // On a busy machine the fresh worker itself may need longer than a text is given.
-    let after = await generous.read(head);
-    for (let again = 0; isRefusal(after) && again < 20; again += 1) after = await generous.read(head);
-    assert.ok(!isRefusal(after));
+    assert.ok(!isRefusal(await generous.read(head)));
     await generous.close();
+  });
+
+  test("time in which the process gets no CPU does not count against a text", async (t) => {
+    t.mock.method(process, "cpuUsage", () => ({ user: 0, system: 0 }));
+    const hasty = openManifests({ deadlineMs: 1 });
+    t.after(() => hasty.close());
+    assert.ok(!isRefusal(await hasty.read(head)));
   });
 });
