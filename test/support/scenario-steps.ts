@@ -12,6 +12,7 @@ import type { AuditRecord } from "../../src/core/records/audit.ts";
 import { isDefaultSuite, type JumpClock } from "./jump-clock.ts";
 import { longPause, pause } from "./pause.ts";
 import { ana, type BotEnv, eve, type TestEnv, writesOf } from "./test-env.ts";
+import { untilQuiet } from "./work-in-flight.ts";
 
 export const shop = (name: string) => ({ kind: "Deployment", namespace: "shop", name });
 
@@ -46,8 +47,19 @@ export async function advanceTime(
 
 /** Time runs fast until it has happened: for a wait of the bot's that begins at no moment that a test could see. */
 export async function withFastTime<T>(clock: JumpClock, happens: Promise<T>): Promise<T> {
-  const hand = setInterval(() => clock.jump(1_000), 100);
-  return happens.finally(() => clearInterval(hand));
+  let isOver = false;
+  const advance = async (): Promise<void> => {
+    // A jump also ends the time-outs of calls under way, and a starved process would get less done between two jumps.
+    if (isDefaultSuite) await untilQuiet(300);
+    if (isOver) return;
+    clock.jump(1_000);
+    timer = setTimeout(advance, 100);
+  };
+  let timer = setTimeout(advance, 100);
+  return happens.finally(() => {
+    isOver = true;
+    clearTimeout(timer);
+  });
 }
 
 /** Asks, and gives the card once votes count. */

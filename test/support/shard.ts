@@ -3,6 +3,7 @@
 // To run files in one process in a given order: node test/support/shard.ts FILE...
 import "./refusal-words.ts";
 import "./property-seed.ts";
+import "./running-timeouts.ts";
 import { inspect } from "node:util";
 import { claimFile, cpuSeconds, recordCpu } from "../runner/claims.ts";
 import { runSuite } from "./run-suite.ts";
