@@ -32,14 +32,16 @@ export function impliedBy(policy: Verbs, question: Question): readonly Question[
   const typed = question.typed ?? question.verb;
   // The verbs that only runbooks have are no words of people.
   const isKnown = (one: Implied) => !one.isTypedWord || traitsOf(policy.verbs, verbNamed(one.verb)) !== undefined;
-  return [...implied.filter(isKnown), ...typedWords([typedWordOf(question.verb)], question), ...shown].map((one) => {
-    const part = { ...shared, ...one, typed: one.isTypedWord ? one.verb : typed, impliedBy: question.verb };
-    return one.verb === question.verb ? withIntent(policy, part) : part;
-  });
+  return [...implied.filter(isKnown), ...typedWordQuestions([typedWordOf(question.verb)], question), ...shown].map(
+    (one) => {
+      const part = { ...shared, ...one, typed: one.isTypedWord ? one.verb : typed, impliedBy: question.verb };
+      return one.verb === question.verb ? withIntent(policy, part) : part;
+    },
+  );
 }
 
 /** What restricts a typed word holds for the command that it is decided as. `typedArgs`: those that the word took. */
-export function typedWords(
+export function typedWordQuestions(
   words: readonly (string | undefined)[],
   { verb, args, places }: Implied,
   typedArgs: Question["args"] = {},

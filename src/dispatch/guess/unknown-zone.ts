@@ -1,10 +1,10 @@
 // Says so when a time would be understood but for its zone, and how to write one. Pure.
 
-import { zoneWords } from "../parse/times.ts";
+import { zonePattern } from "../parse/times.ts";
 import { type Here, scheduleTimes } from "../phrases/schedule-time.ts";
 import { quoted } from "./reply.ts";
 
-const pattern = new RegExp(String.raw`(?<= )${zoneWords}(?![\w/])`, "i");
+const pattern = new RegExp(String.raw`(?<= )${zonePattern}(?![\w/])`, "i");
 
 /** Only examples: an abbreviation can stand for several zones. */
 const examples: readonly (readonly [RegExp, string])[] = [

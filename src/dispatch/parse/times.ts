@@ -14,12 +14,12 @@ const anyOf = (...patterns: readonly string[]): string => `(?:${patterns.join("|
 const hourWord = "(?:one|two|three|four|five|six|seven|eight|nine|ten|eleven|twelve)";
 const hour = r`(?:[01]?\d|2[0-4]|${hourWord})`;
 const counted = "(?! (?:replica|pod|instance|worker|executor|cop[iy]|percent|go\\b))";
-export const zoneWords = `${anyOf(
+export const zonePattern = `${anyOf(
   "utc|gmt|[cemp][sd]?t|[cew]es?t|[bijkh]st|(?:ae|nz|ak)[sd]t|sgt|hkt|msk|brt",
   r`(?:in )?(?:africa|america|asia|atlantic|australia|europe|pacific|etc)/[\w/+-]+`,
   "(?:in )?(?:(?:new|los|san|sao|hong|us|east|west|central|eastern|pacific) )?[a-z]+ time|pacific|eastern|central|mountain",
 )}(?:[+-][0-9][0-9]?)?`;
-const zone = `(?: ${zoneWords})?`;
+const zone = `(?: ${zonePattern})?`;
 const clock = anyOf(
   r`${hour}(?:[:.]\d\d)? ?(?:[ap]\.?m|o'?clock)|\d\d?:\d\d(?::00)?(?:z|h|ish)?|noon|midday|midnight`,
   r`(?:at|around|@) ?(?:about |around |half (?:past )?|(?:a )?quarter (?:past|to) )?(?:[0-2]\d[0-5]\d|${hour}(?:[.h ][0-5]\d|h| thirty| fifteen| forty.five)?)(?: ?(?:[ap]\.?m|o'?clock|ish))?${counted}`,

@@ -1,6 +1,6 @@
 // Builds the question for the policy, about a plan with all its objects or about the scope of a read.
 
-import { typedWords } from "../../approvals/policy/implied.ts";
+import { typedWordQuestions } from "../../approvals/policy/implied.ts";
 import { questionOf } from "../../approvals/policy/question.ts";
 import type { ChangePlaceContext } from "../../changes/change-view.ts";
 import { impliedByPlan, withTypedPlaces } from "../../changes/implied-verbs.ts";
@@ -85,7 +85,7 @@ export async function questionAbout(
   const implied = [
     ...ofPlan.map((one) => ({ ...one, args: { ...one.args, ...named } })),
     ...withTypedPlaces([], command, typedPlacesOf(procedure?.steps ?? [])),
-    ...typedWords([invoked.action.name, plan.typedWord], { ...command, ...about }, base(invoked, asked).args),
+    ...typedWordQuestions([invoked.action.name, plan.typedWord], { ...command, ...about }, base(invoked, asked).args),
   ];
   const repository = commitIn(plan.changes)?.repository;
   return questionOf({

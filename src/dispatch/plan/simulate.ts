@@ -1,5 +1,5 @@
 // Simulates the policy question of a command that nobody ran, for `can-i`, `freezes`, `policy why` and policy tests.
-import { typedWords } from "../../approvals/policy/implied.ts";
+import { typedWordQuestions } from "../../approvals/policy/implied.ts";
 import { type QuestionInput, questionOf } from "../../approvals/policy/question.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
@@ -32,7 +32,7 @@ export function simulateQuestion(
   if (action === undefined) throw new Error(`${asked.verb} is no verb`);
   if (asked.verb !== "breakglass") {
     const question = simulateVerb(simulating, action, { typed: asked.verb, ...others, verbKind: action.kind });
-    const words = typedWords([asked.verb, typedWord], question, asked.args);
+    const words = typedWordQuestions([asked.verb, typedWord], question, asked.args);
     return words.length === 0 ? question : { ...question, implied: [...(question.implied ?? []), ...words] };
   }
   // Break-glass has no place of its own. It is decided on the plan of the waiting request.

@@ -1,6 +1,6 @@
 // Builds the policy questions for the steps of a runbook or a schedule, without duplicates.
 
-import { typedWords } from "../../approvals/policy/implied.ts";
+import { typedWordQuestions } from "../../approvals/policy/implied.ts";
 import { withTypedPlaces } from "../../changes/implied-verbs.ts";
 import { placesOfSteps } from "../../changes/runbook.ts";
 import { backAt } from "../../core/cron/times.ts";
@@ -31,7 +31,7 @@ export function stepQuestions(procedure: RunbookChange): readonly StepQuestion[]
     const isShorthand = repeat !== null && !/\brun\s+runbook\s/i.test(repeat.command);
     const implied = [
       ...withTypedPlaces([], start, typedPlacesOf(steps)),
-      ...typedWords(isShorthand ? ["run"] : [], { ...start, places: about.places }),
+      ...typedWordQuestions(isShorthand ? ["run"] : [], { ...start, places: about.places }),
     ];
     all.push({
       step: "start",
