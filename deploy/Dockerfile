@@ -1,5 +1,6 @@
 # The bot's image: Node as the lockfile pins it, Helm and Kustomize, on a base without a shell. Build it at the root of the repository:
-#   docker build -f deploy/Dockerfile -t countersign:0.1.0 .
+#   docker build -f deploy/Dockerfile --build-arg COMMIT="$(npm run -s countersign -- version --commit)" \
+#     -t "registry.example/countersign:$(npm run -s countersign -- version --image-tag)" .
 # The bases are arguments, so that a registry of your own and digests can be named.
 ARG HELM_BASE=docker.io/library/golang:1.26-bookworm
 ARG BUILD_BASE=docker.io/library/node:24-bookworm-slim
@@ -32,7 +33,9 @@ COPY deploy/ascii.ts deploy/build.ts deploy/bundle.ts deploy/compiled-schema.ts 
 COPY deploy/image-cache.ts deploy/image-sbom.ts deploy/notices.ts deploy/sbom.ts deploy/up-to-date.ts deploy/
 COPY src src
 COPY demo demo
-RUN npm run build
+# The context has no .git. Without this argument, `--version` says that the commit is unknown.
+ARG COMMIT
+RUN npm run build -- --commit="$COMMIT"
 # Node is one of the locked packages, for this machine's kind.
 RUN cp -L node_modules/.bin/node node
 RUN ./node deploy/image-cache.ts dist 65532

@@ -3,6 +3,9 @@ import { execFileSync } from "node:child_process";
 import { cpSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
+import { commitIn, isCommit } from "../src/app/commit.ts";
+import { type BuildInfo, buildInfoName } from "../src/app/version.ts";
 import { bundle, workers } from "./bundle.ts";
 import { noticesOf } from "./notices.ts";
 import { sbomOf } from "./sbom.ts";
@@ -15,7 +18,9 @@ const kit = { in: "src/operator-kit/index.ts", out: "src/operator-kit" };
 const declaring = "--declaration --emitDeclarationOnly --noCheck --module nodenext --types node --rootDir .";
 
 /** Replaces the folder whole. Rejects with the compiler's own words when the types do not fit. */
-export async function build(dist: string): Promise<void> {
+export async function build(dist: string, commit = commitIn(repository)): Promise<void> {
+  if (commit !== null && !isCommit(commit))
+    throw new Error(`“${commit}” is not a whole commit id. Give what this prints: countersign version --commit`);
   rmSync(dist, { recursive: true, force: true });
   const compiler = join(repository, "node_modules", ".bin", "tsc");
   execFileSync(compiler, ["-p", join(repository, "tsconfig.build.json"), "--noEmit"], { stdio: "inherit" });
@@ -29,7 +34,11 @@ export async function build(dist: string): Promise<void> {
     recursive: true,
     filter: (path) => !path.endsWith(".d.ts") && !path.endsWith(".md"),
   });
+  writeFileSync(join(dist, buildInfoName), `${JSON.stringify({ commit } satisfies BuildInfo, null, 2)}\n`);
   writeFileSync(join(dist, lastBuilt), `${JSON.stringify(sbomOf(repository, files), null, 2)}\n`);
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) await build(join(repository, "dist"));
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  const { commit } = parseArgs({ options: { commit: { type: "string" } } }).values;
+  await build(join(repository, "dist"), commit || undefined);
+}

@@ -1,7 +1,6 @@
 // Runs one CLI command: finds it, loads its module, and turns any error into a message and an exit status.
 
 import { parseArgs } from "node:util";
-import { readVersion } from "../app/version.ts";
 import { errorMessage } from "../core/text/error-message.ts";
 import { UsageError } from "./args.ts";
 import { type CliCommand, findCommand, helpText } from "./commands.ts";
@@ -16,10 +15,8 @@ export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Prom
     process.stdout.write(helpText());
     return word === undefined ? 2 : 0;
   }
-  if (word === "version" || word === "--version" || word === "-v" || word === "-V") {
-    process.stdout.write(`countersign ${readVersion()}\n`);
-    return 0;
-  }
+  if (word === "version" || word === "--version" || word === "-v" || word === "-V")
+    return (await import("./version.ts")).printVersion(rest);
   const command = findCommand(word);
   if (command === null) {
     process.stderr.write(problem(`There is no command “${word}”.`, "To list all commands: countersign help"));

@@ -6,17 +6,20 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { pack } from "../../deploy/package.ts";
+import { readVersion } from "../../src/app/version.ts";
+
+const packageName = `countersign-${readVersion()}.tgz`;
 
 test("nothing is packed where the program was not built", (t) => {
   const directory = mkdtempSync(join(tmpdir(), "countersign-pack-"));
   t.after(() => rmSync(directory, { recursive: true, force: true }));
   copyFileSync("package.json", join(directory, "package.json"));
   assert.throws(() => pack(directory, []), /There is no dist\/src\/cli\.js to pack/);
-  assert.equal(existsSync(join(directory, "countersign-0.1.0.tgz")), false);
+  assert.equal(existsSync(join(directory, packageName)), false);
   mkdirSync(join(directory, "dist", "src"), { recursive: true });
   writeFileSync(join(directory, "dist", "src", "cli.js"), "");
-  assert.equal(pack(directory, []), "countersign-0.1.0.tgz");
-  assert.ok(existsSync(join(directory, "countersign-0.1.0.tgz")));
+  assert.equal(pack(directory, []), packageName);
+  assert.ok(existsSync(join(directory, packageName)));
 });
 
 test("a link to a file that is not packed becomes its path, and other links stay", (t) => {
