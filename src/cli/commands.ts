@@ -125,6 +125,13 @@ export const cliCommands: readonly CliCommand[] = [
     load: async () => (await import("./reaper.ts")).reaper,
   },
   {
+    name: "wait",
+    usage: "countersign wait",
+    summary: "do nothing until stopped, as the chart's maintenance pod does",
+    help: "Keeps a container alive for kubectl exec, since the image has no shell. It reads no configuration and opens no store. Exits\nwith 0 on SIGTERM. See docs/operate/maintenance.md.",
+    load: async () => (await import("./wait.ts")).wait,
+  },
+  {
     name: "operator",
     usage: "countersign operator manifest NAME\ncountersign operator run NAME",
     summary: "print the manifest of an operator that comes with the kit, or run it",

@@ -5,7 +5,7 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels: {{- include "countersign.labels" . | nindent 4 }}
 spec:
-  replicas: {{ .Values.replicas }}
+  replicas: {{ if (.Values.maintenance).enabled }}0{{ else }}{{ .Values.replicas }}{{ end }}
   {{- $variables := include "countersign.variables" . | fromJson }}
   {{- $mayUseSockets := or (hasKey $variables "SLACK_APP_TOKEN") .Values.envFrom }}
   {{- if and .Values.database.secret $mayUseSockets (ge (int .Values.replicas) 5) }}
