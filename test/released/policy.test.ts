@@ -74,7 +74,7 @@ function isSame(one: object, other: object): boolean {
   return text(one) === text(other);
 }
 
-test("what docs/operate/operations.md says of an upgrade: two things ask for less, and the written words bring them back", () => {
+test("what docs/operate/upgrade.md says of an upgrade: two things ask for less, and the written words bring them back", () => {
   const fresh = { maxAgeMs: 300_000, acr: [], amr: [] };
   const asks = (group: string, more: Partial<Requirement>): Requirement =>
     makeRequirement({ kind: "votes", count: 1, groups: [asGroupName(group)] }, { said: [], ...more });

@@ -61,7 +61,7 @@ function storeOf({ config: { dataDirectory }, database }: CheckContext): StoreAt
 /** A running bot read its keys at start-up, so pending requests can still finish while it runs. */
 function formatFix({ bot }: CheckContext, of: KeyLocation, missing: readonly KeyName[]): string {
   const first = bot === null ? "" : "The bot still runs with the keys in memory: do not stop it yet. ";
-  return `${first}${putBackText(of, missing)} Each step: docs/operate/operations.md, “A key that is missing”.`;
+  return `${first}${putBackText(of, missing)} Each step: docs/operate/rotate-tokens.md, “A key that is missing”.`;
 }
 
 function checkKeyFile(of: KeyLocation, name: KeyName): readonly Finding[] {
