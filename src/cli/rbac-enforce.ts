@@ -2,6 +2,7 @@
 
 import type { ClusterConfig, Config } from "../core/config/config.ts";
 import { readLimited } from "../core/files/read-limited.ts";
+import { objectNameOf } from "../core/kube/installation.ts";
 import type { Enforcement } from "../kubernetes/enforcement.ts";
 import type { ListedKind } from "../kubernetes/rbac.ts";
 import { writingAccounts } from "../kubernetes/rbac-accounts.ts";
@@ -42,6 +43,7 @@ export function enforcementOf(config: Config, { name: cluster }: ClusterConfig, 
   if (namespaces.includes("kube-system"))
     throw new UsageError("kube-system can't be enforced: the cluster's own upgrades write there. Leave it out.");
   return {
+    installation: config.installation,
     cluster,
     namespaces,
     command: config.command,
@@ -80,11 +82,11 @@ function webhookOf(
   };
 }
 
-export function enforcementHeading({ cluster, namespaces, onlyWarns }: Enforcement): string {
+export function enforcementHeading({ cluster, namespaces, onlyWarns, installation }: Enforcement): string {
   return [
     `# Cluster ${cluster} ${onlyWarns ? "warns of" : "refuses"} changes in ${namespaces.join(", ")} that did not come through Countersign.`,
     "# Printed by countersign rbac --enforce; apply with kubectl apply -f -. It replaces the earlier list of namespaces.",
-    "# To turn it off: kubectl delete --ignore-not-found validatingadmissionpolicybinding,validatingwebhookconfiguration countersign",
+    `# To turn it off: kubectl delete --ignore-not-found validatingadmissionpolicybinding,validatingwebhookconfiguration ${objectNameOf(installation)}`,
     "",
   ].join("\n");
 }

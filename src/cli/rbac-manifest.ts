@@ -1,33 +1,26 @@
 // Builds the RBAC manifest of one cluster from the configuration, without asking the cluster.
 
 import type { ClusterConfig, Config, ImpersonationConfig } from "../core/config/config.ts";
-import { type JsonObject, listAt } from "../core/json/json.ts";
+import { type JsonObject, listAt, mapAt } from "../core/json/json.ts";
+import {
+  alertsUserOf,
+  type Installation,
+  objectNameOf,
+  rbacManagerOf,
+  watchesUserOf,
+} from "../core/kube/installation.ts";
 import { catalogueManifests, grantedRoles } from "../features/access/model/manifests.ts";
 import { systems } from "../integrations/index.ts";
-import { type BotAccount, type ListedKind, rbacObjects } from "../kubernetes/rbac.ts";
+import { type ListedKind, rbacObjects, subjectOf } from "../kubernetes/rbac.ts";
 import { accountObjects } from "../kubernetes/rbac-accounts.ts";
+import { bindings } from "../kubernetes/rbac-objects.ts";
 import { ownRbacObjects } from "../kubernetes/rbac-own.ts";
-import { watchAccountObjects, watchesUser, watchTriggerObjects } from "../kubernetes/rbac-watches.ts";
+import { watchAccountObjects, watchTriggerObjects } from "../kubernetes/rbac-watches.ts";
 import { exactYaml } from "../kubernetes/yaml-text.ts";
 import { UsageError } from "./args.ts";
-import { type Rights, rbacSummary } from "./rbac-summary.ts";
+import type { RbacOptions, Rights } from "./rbac-options.ts";
+import { rbacSummary } from "./rbac-summary.ts";
 import { basicReads, verbRightsIn, watchReads } from "./rbac-verbs.ts";
-
-/** The flags of `countersign rbac`. */
-export interface RbacOptions {
-  readonly bot: BotAccount;
-  readonly constrained: boolean;
-  readonly namespaces?: readonly string[] | undefined;
-  /** Such as `configmaps` and `deployments.apps`. */
-  readonly kinds?: readonly string[] | undefined;
-  readonly groups?: readonly string[] | undefined;
-  readonly users?: readonly string[] | undefined;
-  readonly clusterScoped?: boolean | undefined;
-  readonly standing?: boolean | undefined;
-  readonly watchSecrets?: boolean | undefined;
-  readonly watchApps?: boolean | undefined;
-  readonly allVerbs?: boolean | undefined;
-}
 
 /** YAML for `kubectl apply` or the chart's `rbac.objects`. Throws a `UsageError` for a wrong kind or unlisted groups. */
 export function rbacManifest(config: Config, cluster: ClusterConfig, options: RbacOptions): string {
@@ -37,12 +30,32 @@ export function rbacManifest(config: Config, cluster: ClusterConfig, options: Rb
     ...catalogueManifests(config.access),
     ...(cluster.impersonation === undefined ? ownRbacObjects(rights) : rbacObjects(rights)),
     ...accountObjects(config, rights),
-    ...(config.accounts.some(({ user }) => user === watchesUser)
-      ? watchAccountObjects(watchReads(), rights.namespaces)
+    ...(config.accounts.some(({ user }) => user === watchesUserOf(config.installation))
+      ? watchAccountObjects(watchReads(), rights.namespaces, config.installation)
       : []),
-    ...(hasChannels || config.watches.account !== undefined ? watchTriggerObjects(rights.bot, hasChannels) : []),
+    ...(hasChannels || config.watches.account !== undefined
+      ? watchTriggerObjects(rights.bot, hasChannels, config.installation)
+      : []),
+    ...(rights.isOfInit ? alertsObjects(config, rights.namespaces) : []),
   ];
-  return rbacSummary(config, cluster, rights) + objects.map(compactYaml).join("---\n");
+  return (
+    rbacSummary(config, cluster, rights) +
+    objects.map((one) => compactYaml(labelled(one, config.installation))).join("---\n")
+  );
+}
+
+/** The role `view` has no Secrets. */
+function alertsObjects({ accounts, installation }: Config, namespaces: Rights["namespaces"]): readonly JsonObject[] {
+  const name = alertsUserOf(installation);
+  if (!accounts.some(({ user }) => user === name)) return [];
+  const subject = subjectOf({ kind: "User", name });
+  return bindings(objectNameOf(installation, "alerts-view"), "view", { namespaces, subject });
+}
+
+/** Each bot has its own value, so that deleting by this label leaves the rights of other bots. */
+function labelled(object: JsonObject, installation: Installation): JsonObject {
+  const labels = { "app.kubernetes.io/managed-by": rbacManagerOf(installation) };
+  return { ...object, metadata: { ...mapAt(object, "metadata"), labels } };
 }
 
 /** What every output for this configuration gives, whatever its flags. `doctor` asks the cluster about it. */
@@ -58,9 +71,12 @@ function rightsOf(config: Config, cluster: ClusterConfig, options: RbacOptions):
   const verbs = verbRightsIn(config, cluster, { listed, allVerbs });
   const unlinked = mapping?.unlinked ?? null;
   return {
+    installation: config.installation,
     bot: options.bot,
     verbs,
     allVerbs,
+    kubectl: options.kubectl === true,
+    isOfInit: options.isOfInit === true,
     reads: [...basicReads, ...verbs.flatMap(({ reads }) => reads)],
     listed,
     granted: grantedRoles(config.access),

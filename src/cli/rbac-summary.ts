@@ -1,17 +1,14 @@
-// Writes the ten comment lines at the top of an RBAC manifest, by which an admin can judge it.
+// Writes the comment lines at the top of an RBAC manifest, by which an admin can judge it.
 
 import type { ClusterConfig, Config } from "../core/config/config.ts";
+import { approvedGroup } from "../core/kube/role.ts";
 import { counted } from "../core/text/plural.ts";
-import { merged, type RbacInput, writeRules } from "../kubernetes/rbac.ts";
+import { catalogueRules, merged, writeRules } from "../kubernetes/rbac.ts";
 import type { Rule } from "../kubernetes/rbac-objects.ts";
-import type { OwnRbacInput } from "../kubernetes/rbac-own.ts";
-import { watchesUser } from "../kubernetes/rbac-watches.ts";
+import { headingLines } from "./rbac-install.ts";
+import type { Rights } from "./rbac-options.ts";
+import { accountRights, grantLines } from "./rbac-others.ts";
 import { kindText, type VerbRights } from "./rbac-verbs.ts";
-
-export type Rights = Omit<RbacInput & OwnRbacInput, "verbs"> & {
-  readonly verbs: readonly VerbRights[];
-  readonly allVerbs: boolean;
-};
 
 const reading: readonly string[] = ["get", "list", "watch"];
 
@@ -20,18 +17,19 @@ export function rbacSummary(config: Config, cluster: ClusterConfig, rights: Righ
   const { bot, listed } = rights;
   const writing = rights.verbs.filter((verb) => writesOf(verb, rights).length > 0);
   const written = resourcesOf(writing.flatMap((verb) => writesOf(verb, rights)));
-  const hasWatches = config.accounts.some(({ user }) => user === watchesUser);
-  const ofWatches = hasWatches ? ` ${watchesUser} may read what diagnose reads, logs included, and no Secrets.` : "";
+  const reviews = !isOwn || config.accounts.length > 0 || catalogueRules(rights).length > 0;
+  const ofReviews = reviews ? " The bot may ask what others may do (subjectaccessreviews)." : "";
   const lines = [
-    `Countersign's rights in cluster ${cluster.name}, printed by countersign rbac; apply with kubectl apply -f -`,
+    ...headingLines(cluster, rights),
     `Who: ${bot.kind === "User" ? `the user ${bot.name}` : `the service account ${bot.namespace}/${bot.name}`}.`,
-    `Where: ${where(rights, isOwn)}`,
+    `Where: ${where(rights, isOwn)}${alsoListed(config, rights)}`,
     `Reads: ${isOwn ? ownReads(rights) : "of its own, only what it watches. Everything else as the person who asks, within their rights."}`,
     `Changes${rights.allVerbs ? " (all verbs)" : " that the policy can allow"}: ${writing.map(({ name }) => name).join(", ") || "none"}.`,
     `Writes: ${written.length === 0 ? "nothing." : `${written.join(", ")}. ${whoWrites(rights, isOwn)}`}`,
     `Other kinds: ${listed.length === 0 ? "none. List what apply and delete may work on with --kinds" : `apply, delete and Helm, where the policy allows them, work on ${listed.map(kindText).join(", ")}`}.`,
     `Secrets: ${secrets(cluster, rights)}`,
-    `Impersonation: ${impersonation(config, rights, isOwn)}${ofWatches}`,
+    `Impersonation: ${impersonation(config, rights, isOwn)}${accountRights(config, rights)}${ofReviews}`,
+    ...grantLines(cluster, rights),
     "Print it again after an upgrade, and when the policy allows more verbs or roles, accounts or groups change. countersign doctor says when.",
   ];
   // A line break in a flag must not end the comment.
@@ -58,6 +56,16 @@ function where({ namespaces, clusterScoped, watchesApps }: Rights, isOwn: boolea
   const what = isOwn ? "reads and changes" : "changes";
   const nodes = clusterScoped ? ", and changes of nodes" : "";
   return `${what} in ${namespaces.join(", ") || "no namespace"}${nodes}. It watches ${watched} everywhere.`;
+}
+
+function alsoListed({ watches }: Config, { commits }: Rights): string {
+  const hasWatches = watches.channels.length > 0 || watches.account !== undefined;
+  const kinds = [
+    "namespaces",
+    ...(hasWatches ? ["Jobs, CronJobs, Spark applications, backups and database clusters"] : []),
+    ...(commits === true ? ["GitOps apps and their sources"] : []),
+  ];
+  return ` It lists all ${kinds.join(", ")}.`;
 }
 
 function ownReads({ reads }: Rights): string {
@@ -104,7 +112,11 @@ function secrets({ impersonation, watchTlsSecrets }: ClusterConfig, rights: Righ
     : "none, except what the person who asks may read.";
 }
 
-function impersonation({ accounts }: Config, { users, groups, constrained }: Rights, isOwn: boolean): string {
+function impersonation(
+  { accounts }: Config,
+  { users, groups, constrained, installation }: Rights,
+  isOwn: boolean,
+): string {
   const ofAccounts = accounts.map(({ user }) => user).join(", ");
   const form = constrained ? "constrained" : "not constrained";
   if (isOwn)
@@ -113,6 +125,6 @@ function impersonation({ accounts }: Config, { users, groups, constrained }: Rig
       : `no people, only the accounts ${ofAccounts} (${form}).`;
   const who =
     users === null ? "a user of any name (list them with --users where you can)" : users.join(", ") || "no user";
-  const inGroups = [...groups, "countersign:approved:VERB"].join(", ");
+  const inGroups = [...groups, approvedGroup("VERB", installation)].join(", ");
   return `${form}. The bot may act as ${who}, in the groups ${inGroups} and no other${ofAccounts && `; and as the accounts ${ofAccounts}`}.`;
 }

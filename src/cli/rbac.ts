@@ -1,18 +1,26 @@
-// `countersign rbac`: prints the RBAC objects of one cluster, for kubectl apply; nothing is changed.
+// `countersign rbac`: prints or saves the RBAC objects of one cluster, for kubectl or the chart. No cluster is changed.
 
 import { readVersion } from "../app/version.ts";
 import type { ClusterConfig, Config } from "../core/config/config.ts";
+import { botNamespaceOf } from "../core/kube/installation.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
 import { inspectCluster } from "../integrations/kubernetes/inspect.ts";
 import { enforcementObjects } from "../kubernetes/enforcement.ts";
 import type { BotAccount } from "../kubernetes/rbac.ts";
+import { writingAccounts } from "../kubernetes/rbac-accounts.ts";
 import { constrainsImpersonation } from "../kubernetes/server-version.ts";
 import { exactYaml } from "../kubernetes/yaml-text.ts";
 import { UsageError } from "./args.ts";
 import type { CliRun } from "./commands.ts";
+import { readText } from "./init/draft.ts";
+import { writeFiles } from "./init/files.ts";
+import { Questions } from "./init/questions.ts";
 import { enforcementHeading, enforcementOf, enforceOptions } from "./rbac-enforce.ts";
+import { installCommand, isForChart } from "./rbac-install.ts";
 import { checkGroupsListed, kindOf, rbacManifest } from "./rbac-manifest.ts";
+import type { RbacOptions } from "./rbac-options.ts";
+import { formatSavedRbac, rbacFileBeside, readSavedRbac } from "./rbac-saved.ts";
 import { configFile, readConfig } from "./settings.ts";
 
 const options = {
@@ -32,13 +40,16 @@ const options = {
   "watch-secrets": { type: "boolean" },
   constrained: { type: "boolean" },
   "no-constrained": { type: "boolean" },
+  kubectl: { type: "boolean" },
+  write: { type: "boolean" },
 } as const;
 
 type Values = ReturnType<typeof valuesOf>;
 
 export const rbac: CliRun = async (argv, env) => {
   const values = valuesOf(argv);
-  const config = readConfig(configFile(values.config, env));
+  const path = configFile(values.config, env);
+  const config = readConfig(path);
   const cluster = clusterOf(config, values.cluster);
   const { enforce } = values;
   if (enforce.length > 0) {
@@ -53,26 +64,54 @@ export const rbac: CliRun = async (argv, env) => {
     return 0;
   }
   warnOfUnusedFlags(cluster, values);
-  const given = (text: string | undefined) => (text === undefined ? undefined : listOf(text));
-  const wanted = {
+  const file = rbacFileBeside(path, cluster.name);
+  const { options: saved, setup } = readSavedRbac(file);
+  if (Object.keys(saved).length > 0) process.stderr.write(`Flags that are not given are as ${file} has saved them.\n`);
+  else if (readText(file) === "")
+    process.stderr.write(`${file} is empty, so the flags that it had saved are lost. Use --write in place of “>”.\n`);
+  const bot: BotAccount = {
+    kind: "ServiceAccount",
+    namespace: botNamespaceOf(config.installation),
+    name: "countersign",
+  };
+  const wanted = { bot, ...saved, ...givenOptions(values), isOfInit: setup !== null };
+  // Mistakes in the flags are reported without waiting for the cluster.
+  for (const kind of wanted.kinds ?? []) kindOf(kind);
+  checkGroupsListed(cluster, wanted.groups);
+  const all = { ...wanted, constrained: wanted.constrained ?? (await isConstrained(config, cluster)) };
+  const manifest = rbacManifest(config, cluster, all);
+  if (values.write === true) {
+    await writeFiles(new Questions({}, false), [{ file, text: manifest + formatSavedRbac(all, setup) }], true);
+    const command = installCommand(file, cluster, { ...all, installation: config.installation, setup });
+    process.stdout.write(`Wrote ${file}. Read the summary at its top, and install it:\n  ${command}\n`);
+    return 0;
+  }
+  process.stdout.write(manifest);
+  if (isForChart(cluster, all))
+    process.stderr.write(
+      "This is for the Helm chart: see its first lines. If you apply RBAC with kubectl, add --kubectl.\n",
+    );
+  return 0;
+};
+
+function givenOptions(values: Values): Partial<RbacOptions> {
+  const list = (text: string | undefined) => (text === undefined ? undefined : listOf(text));
+  const all = {
     bot: botOf(values),
-    namespaces: given(values.namespaces),
-    kinds: given(values.kinds),
-    groups: given(values.groups),
-    users: given(values.users),
+    constrained: values.constrained ?? (values["no-constrained"] === true ? false : undefined),
+    namespaces: list(values.namespaces),
+    kinds: list(values.kinds),
+    groups: list(values.groups),
+    users: list(values.users),
     clusterScoped: values["cluster-scoped"],
     standing: values.standing,
     watchSecrets: values["watch-secrets"],
     watchApps: values["watch-apps"],
     allVerbs: values["all-verbs"],
+    kubectl: values.kubectl,
   };
-  // Mistakes in the flags are reported without waiting for the cluster.
-  for (const kind of wanted.kinds ?? []) kindOf(kind);
-  checkGroupsListed(cluster, wanted.groups);
-  const constrained = await isConstrained(config, cluster, values);
-  process.stdout.write(rbacManifest(config, cluster, { ...wanted, constrained }));
-  return 0;
-};
+  return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
+}
 
 function warnOfUnusedFlags({ name, impersonation }: ClusterConfig, values: Values): void {
   const flag = (["groups", "users", "standing"] as const).find((one) => values[one] !== undefined);
@@ -102,10 +141,11 @@ function clusterOf(config: Config, name: string | undefined): ClusterConfig {
   throw new UsageError(`There is no cluster “${name}”. The clusters are ${names.join(", ")}.`);
 }
 
-function botOf(values: Values): BotAccount {
+function botOf(values: Values): BotAccount | undefined {
   const user = values["bot-user"];
   if (user !== undefined) return { kind: "User", name: user };
-  const [namespace = "", name = "", ...more] = (values.bot ?? "countersign/countersign").split("/");
+  if (values.bot === undefined) return undefined;
+  const [namespace = "", name = "", ...more] = values.bot.split("/");
   if (namespace === "" || name === "" || more.length > 0)
     throw new UsageError(
       `--bot “${values.bot}” is not NAMESPACE/NAME of a service account. For a user, use --bot-user NAME.`,
@@ -116,17 +156,15 @@ function botOf(values: Values): BotAccount {
 const listOf = (text: string | undefined): readonly string[] =>
   text === undefined ? [] : [...new Set(text.split(",").filter((word) => word !== ""))];
 
-async function isConstrained({ accounts }: Config, cluster: ClusterConfig, values: Values): Promise<boolean> {
-  if (values.constrained === true) return true;
-  const actsAsPeople = cluster.impersonation !== undefined;
-  if (values["no-constrained"] === true || (!actsAsPeople && accounts.length === 0)) return false;
+/** Never guesses: the older form lets the bot do all that the impersonated may. */
+async function isConstrained(config: Config, cluster: ClusterConfig): Promise<boolean> {
+  // Accounts that write are impersonated in the older form anyway.
+  if (cluster.impersonation === undefined && config.accounts.length === writingAccounts(config).length) return false;
   const seen = await inspectCluster(cluster, { clock: systemClock, version: readVersion() });
   await seen.close();
   const constrains = constrainsImpersonation(seen.version);
-  // Accounts are impersonated by name, so the older form, which every version takes, is narrow too.
-  if (constrains === null && actsAsPeople)
-    throw new UsageError(
-      `Can't read the version of cluster ${cluster.name} (${seen.trouble ?? "no answer"}). Add --constrained for 1.36 and later, else --no-constrained.`,
-    );
-  return constrains === true;
+  if (constrains !== null) return constrains;
+  throw new UsageError(
+    `Can't read the version of cluster ${cluster.name} (${seen.trouble ?? "no answer"}). Add --constrained for 1.36 and later, else --no-constrained.`,
+  );
 }

@@ -1,10 +1,13 @@
 // `countersign reaper`: revokes expired access grants, whether the bot runs or not.
+
 import { existsSync } from "node:fs";
 import { serveWeb } from "../app/server/serve.ts";
 import { readVersion } from "../app/version.ts";
 import type { ClusterConfig } from "../core/config/config.ts";
 import { makeRouter, plain } from "../core/http/route.ts";
+import { checkInstallation, grantsNamespaceOf, type Installation } from "../core/kube/installation.ts";
 import type { Log } from "../core/ports/log.ts";
+import { type GrantResource, grantResources } from "../core/records/access.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
@@ -22,7 +25,9 @@ const options = {
   kubeconfig: { type: "string" },
   context: { type: "string" },
   ...execOptions,
-  namespace: { type: "string", default: "countersign-grants" },
+  installation: { type: "string" },
+  resources: { type: "string", default: grantResources.join(",") },
+  namespace: { type: "string" },
   every: { type: "string", default: "10s" },
   longest: { type: "string", default: "30d" },
   port: { type: "string", default: "8081" },
@@ -36,13 +41,18 @@ const staleMs = 45_000;
 export const reaper: CliRun = async (argv, env) => {
   const { values } = parseOptions({ args: [...argv], options, strict: true });
   const log = openLog(env.COUNTERSIGN_LOG_LEVEL ?? "info");
+  const installation = installationOf(values.installation);
+  const namespace = namespaceOf(values.namespace ?? grantsNamespaceOf(installation));
+  const resources = resourcesOf(values.resources);
   const connection = await connect(accessOf(values), systemClock).catch(withReaperFlags);
   const version = `${readVersion()} reaper`;
   const cluster = new GrantObjects({
     connection,
     clock: systemClock,
     version,
-    namespace: namespaceOf(values.namespace),
+    namespace,
+    installation,
+    resources,
   });
   const settings = { cluster, clock: systemClock, log, longestMs: ms("--longest", values.longest) };
   try {
@@ -85,6 +95,18 @@ function accessOf(
   if (values.kubeconfig === undefined) return { kind: "in-cluster" };
   if (!existsSync(values.kubeconfig)) throw new UsageError(`--kubeconfig ${values.kubeconfig}: file not found.`);
   return { kind: "kubeconfig", file: values.kubeconfig, context: values.context ?? null, ...(exec && { exec }) };
+}
+
+function installationOf(text: Installation): Installation {
+  if (text === undefined || checkInstallation(text) === null) return text;
+  throw new UsageError(`--installation “${text}” is not a valid name. Use installation of the configuration.`);
+}
+
+function resourcesOf(text: string): readonly GrantResource[] {
+  const words = text.split(",");
+  const known = grantResources.filter((one) => words.includes(one));
+  if (known.length === new Set(words).size) return known;
+  throw new UsageError(`--resources “${text}” must list one or more of ${grantResources.join(",")}.`);
 }
 
 function namespaceOf(text: string): string {

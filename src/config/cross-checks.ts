@@ -5,6 +5,7 @@ import { listAt, textAt } from "../core/json/json.ts";
 import { namesAt, prefixProblemPaths } from "./checks.ts";
 import { accessProblems } from "./sections/access-checks.ts";
 import { agentOAuthProblems } from "./sections/agent-oauth.ts";
+import { installationProblems } from "./sections/installation.ts";
 import { foreignIssuerProblems } from "./sections/on-call.ts";
 import { priceProblems } from "./sections/prices.ts";
 import { promotionProblems } from "./sections/promotion.ts";
@@ -19,6 +20,7 @@ export function crossSectionProblems(config: Config): readonly Problem[] {
     ...groupProblems(config),
     ...prefixProblemPaths(["onCall", "schedules"], foreignIssuerProblems(config)),
     ...prefixProblemPaths(["access"], accessProblems(config)),
+    ...installationProblems(config),
     ...channelProblems(config),
     ...retentionProblems(config),
     ...priceProblems(config),

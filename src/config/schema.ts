@@ -17,6 +17,7 @@ import { database } from "./sections/database.ts";
 import { groups } from "./sections/groups.ts";
 import { identity } from "./sections/identity.ts";
 import { incidents } from "./sections/incidents.ts";
+import { installation } from "./sections/installation.ts";
 import { jobs } from "./sections/jobs.ts";
 import { limits } from "./sections/limits.ts";
 import { onCall } from "./sections/on-call.ts";
@@ -40,6 +41,7 @@ export const configuration = s.object("The one configuration file.", ["clusters"
   ),
   dataDirectory: s.file("Where the bot keeps its database and keys.", { default: "./.countersign" }),
   database,
+  installation,
   clusters,
   channels,
   groups,

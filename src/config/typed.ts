@@ -1,9 +1,11 @@
 // Converts the validated configuration file into the typed `Config` that the bot runs with.
+
 import type { ClusterConfig, Config } from "../core/config/config.ts";
 import { readSetting, type Section } from "../core/config/settings.ts";
 import { type Digest, digestOf } from "../core/json/digest.ts";
 import { type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import { mappedClaims } from "../core/kube/impersonation-claims.ts";
+import { grantsNamespaceOf } from "../core/kube/installation.ts";
 import { noPromotion } from "../core/records/promotion.ts";
 import { isZone } from "../core/time/zone.ts";
 import { partsNeedingApproval } from "./approved-sections.ts";
@@ -28,8 +30,10 @@ import { withOldNames } from "./walk-schema.ts";
 export function configOf(file: JsonObject, more: readonly Section[] = []): Config {
   const read = readSetting(configuration, file);
   const { command, dataDirectory, channels, audit, http, limits, identity, breakglass: breakGlass } = read;
-  const clusters = read.clusters.map((cluster) => clusterConfig(cluster, read.clusters.length === 1));
-  const access = accessConfig(read.access);
+  const { installation } = read;
+  const clusters = read.clusters.map((cluster) => clusterConfig(cluster, read.clusters.length === 1, installation));
+  const namespace = textAt(file, "access", "namespace") || grantsNamespaceOf(installation);
+  const access = accessConfig({ ...read.access, namespace }, installation);
   const policySource = partsNeedingApproval(file);
   const assurance = identity === undefined ? "none" : "linked";
   const policyContext = { groups: groupConfigs(read.groups), assurance, breakGlass, agents: read.agents } as const;
@@ -43,6 +47,7 @@ export function configOf(file: JsonObject, more: readonly Section[] = []): Confi
   return {
     file,
     policySource,
+    ...(installation && { installation }),
     command,
     slackBlocks: read.slackBlocks,
     dataDirectory,

@@ -1,7 +1,7 @@
 // Bot accounts: the identities that run unattended commands. On their own they can only read.
 import type { AccountConfig } from "./config/config.ts";
 import { asHumanId } from "./ids.ts";
-import { approvedPrefix } from "./kube/role.ts";
+import { isApprovedGroup } from "./kube/role.ts";
 import type { Person } from "./person.ts";
 import { type Refusal, refuse } from "./refusal.ts";
 
@@ -28,7 +28,7 @@ export function accountPerson({ name, title, user, groups }: AccountConfig, zone
 
 /** Whether the user or group name is reserved for the cluster itself or for approvals. */
 export function isReservedName(name: string): boolean {
-  return name.startsWith("system:") || name.startsWith(approvedPrefix);
+  return name.startsWith("system:") || isApprovedGroup(name);
 }
 
 /** Refuses a change by an account. Only a person can make a request. */

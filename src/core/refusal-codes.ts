@@ -87,6 +87,7 @@ export const refusalCodes = {
   "no-such-role": "No role has that name.",
   "no-such-grant": "There is no such grant.",
   "grant-over": "The grant has ended.",
+  "grants-active": "`installation` can't change while temporary access to a cluster is active.",
   "no-token": "The grant has no token to hand over.",
   "too-long": "It is longer than the role allows, or than was requested.",
   "too-short": "It is too short.",

@@ -1,12 +1,13 @@
 // Generates the admission policy and webhook with which a cluster refuses changes that bypass the bot.
 
 import type { JsonObject } from "../core/json/json.ts";
+import { grantLabelOf, type Installation, objectNameOf } from "../core/kube/installation.ts";
 import { requestAnnotation } from "../core/kube/kube.ts";
-import { approvedPrefix } from "../core/kube/role.ts";
-import { grantLabel } from "../core/records/access.ts";
+import { approvedPrefixOf } from "../core/kube/role.ts";
 import type { ListedKind } from "./rbac.ts";
 
 export interface Enforcement {
+  readonly installation?: Installation;
   readonly cluster: string;
   /** The slash command. */
   readonly command: string;
@@ -21,7 +22,6 @@ export interface Enforcement {
   readonly webhook: { readonly url: string; readonly caBundle: string | null } | null;
 }
 
-const name = "countersign";
 const apiVersion = "admissionregistration.k8s.io/v1";
 const scaled = (...resources: readonly string[]) => resources.flatMap((one) => [one, `${one}/scale`]);
 
@@ -73,6 +73,7 @@ const quoted = JSON.stringify;
 
 export function enforcementObjects(input: Enforcement): readonly JsonObject[] {
   const { namespaces, accounts, onlyWarns, webhook } = input;
+  const name = objectNameOf(input.installation);
   const namespaceSelector = {
     matchExpressions: [{ key: "kubernetes.io/metadata.name", operator: "In", values: namespaces }],
   };
@@ -84,7 +85,7 @@ export function enforcementObjects(input: Enforcement): readonly JsonObject[] {
     // An empty field is absent, and reading it without has() refuses everybody.
     variables: Object.entries({
       hasRequest: `has(request.userInfo.extra) && ${quoted(requestAnnotation)} in request.userInfo.extra`,
-      isApproved: `has(request.userInfo.groups) && request.userInfo.groups.exists(g, g.startsWith(${quoted(approvedPrefix)}))`,
+      isApproved: `has(request.userInfo.groups) && request.userInfo.groups.exists(g, g.startsWith(${quoted(approvedPrefixOf(input.installation))}))`,
       part: 'has(request.subResource) ? request.subResource : ""',
       name: 'oldObject != null ? oldObject.metadata.name : has(request.name) ? request.name : "NAME"',
       target: `${quoted(`${input.cluster}:`)} + (request.resource.resource == "namespaces" ? "" : request.namespace + "/") + request.resource.resource + "/" + variables.name`,
@@ -146,12 +147,13 @@ function rulesOf({ listed }: Enforcement): readonly JsonObject[] {
 }
 
 function conditionsOf({ exempt }: Enforcement): readonly JsonObject[] {
+  const grantLabel = grantLabelOf(undefined);
   const names = quoted([...controllers, ...exempt]);
   return Object.entries({
     "no-controller": `!${names}.exists(n, n == request.userInfo.username || (has(request.userInfo.groups) && n in request.userInfo.groups))`,
     // Plans are made by dry runs, before there is a request.
     "no-dry-run": "!(has(request.dryRun) && request.dryRun)",
-    // Temporary access must end, also while the bot is down.
-    "no-end-of-a-grant": `!(request.operation == "DELETE" && request.resource.resource in ["rolebindings", "serviceaccounts"] && has(oldObject.metadata.labels) && ${quoted(grantLabel)} in oldObject.metadata.labels)`,
+    // Temporary access must end, also while the bot is down, and also if another bot gave it.
+    "no-end-of-a-grant": `!(request.operation == "DELETE" && request.resource.resource in ["rolebindings", "serviceaccounts"] && has(oldObject.metadata.labels) && oldObject.metadata.labels.exists(k, k == ${quoted(grantLabel)} || k.startsWith(${quoted(`${grantLabel}.`)})))`,
   }).map(([condition, expression]) => ({ name: condition, expression }));
 }

@@ -1,10 +1,11 @@
 // Generates the RBAC objects that let the bot impersonate its configured accounts.
+
 import type { AccountConfig, Config } from "../core/config/config.ts";
 import type { JsonObject } from "../core/json/json.ts";
-import { type BotAccount, impersonating, reviewRule, subjectOf } from "./rbac.ts";
+import { objectNameOf } from "../core/kube/installation.ts";
+import { impersonating, type RbacInput, reviewRule, subjectOf } from "./rbac.ts";
 import { clusterRole, clusterRoleBinding } from "./rbac-objects.ts";
 
-const name = "countersign:accounts";
 const requestRule = {
   apiGroups: ["authentication.k8s.io"],
   resources: ["userextras/countersign.dev/request"],
@@ -21,9 +22,10 @@ export function writingAccounts({ accounts, runbooks, schedules }: Accounts): re
 /** Empty if there are no accounts. The cluster's admin binds the accounts' own rights. */
 export function accountObjects(
   config: Accounts,
-  { bot, constrained }: { readonly bot: BotAccount; readonly constrained: boolean },
+  { bot, constrained, installation }: Pick<RbacInput, "bot" | "constrained" | "installation">,
 ): readonly JsonObject[] {
   if (config.accounts.length === 0) return [];
+  const name = objectNameOf(installation, "accounts");
   const writing = writingAccounts(config);
   const reading = config.accounts.filter((one) => !writing.includes(one));
   const rules = [

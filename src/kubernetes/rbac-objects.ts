@@ -26,7 +26,6 @@ export interface RbacScopes {
   readonly accounts: string | null;
 }
 
-const labels = { "app.kubernetes.io/managed-by": "countersign-rbac" };
 const api = { apiVersion: `${rbac}/v1` };
 
 /** The roles and their bindings; nothing where there are no rules. */
@@ -38,9 +37,12 @@ export function scopedRbacObjects(
   const { places, subject } = to;
   const objects: JsonObject[] = [];
   if (rules.namespaces.length > 0)
-    objects.push(clusterRole(name, rules.namespaces), ...bindings(places.namespaces, name, subject));
+    objects.push(
+      clusterRole(name, rules.namespaces),
+      ...bindings(name, name, { namespaces: places.namespaces, subject }),
+    );
   if (rules.accounts.length > 0 && places.accounts !== null) {
-    const metadata = { name: `${name}:accounts`, namespace: places.accounts, labels };
+    const metadata = { name: `${name}:accounts`, namespace: places.accounts };
     objects.push(
       { ...api, kind: "Role", metadata, rules: plain(rules.accounts) },
       { ...api, kind: "RoleBinding", metadata, ...bound("Role", metadata.name, subject) },
@@ -52,23 +54,27 @@ export function scopedRbacObjects(
 }
 
 export function clusterRole(name: string, rules: readonly Rule[]): JsonObject {
-  return { ...api, kind: "ClusterRole", metadata: { name, labels }, rules: plain(rules) };
+  return { ...api, kind: "ClusterRole", metadata: { name }, rules: plain(rules) };
 }
 
 export function clusterRoleBinding(name: string, role: string, subject: JsonObject): JsonObject {
-  return { ...api, kind: "ClusterRoleBinding", metadata: { name, labels }, ...bound("ClusterRole", role, subject) };
+  return { ...api, kind: "ClusterRoleBinding", metadata: { name }, ...bound("ClusterRole", role, subject) };
 }
 
 export function namespaceObject(name: string): JsonObject {
-  return { apiVersion: "v1", kind: "Namespace", metadata: { name, labels } };
+  return { apiVersion: "v1", kind: "Namespace", metadata: { name } };
 }
 
-function bindings(namespaces: readonly string[] | null, role: string, subject: JsonObject): readonly JsonObject[] {
-  if (namespaces === null) return [clusterRoleBinding(role, role, subject)];
+export function bindings(
+  name: string,
+  role: string,
+  { namespaces, subject }: { readonly namespaces: readonly string[] | null; readonly subject: JsonObject },
+): readonly JsonObject[] {
+  if (namespaces === null) return [clusterRoleBinding(name, role, subject)];
   return namespaces.map((namespace) => ({
     ...api,
     kind: "RoleBinding",
-    metadata: { name: role, namespace, labels },
+    metadata: { name, namespace },
     ...bound("ClusterRole", role, subject),
   }));
 }

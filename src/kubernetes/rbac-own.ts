@@ -1,6 +1,7 @@
 // Generates the RBAC objects of a bot that impersonates no people, and so reads and writes with its own account.
 
 import type { JsonObject } from "../core/json/json.ts";
+import { objectNameOf } from "../core/kube/installation.ts";
 import {
   approvedRoles,
   cacheRules,
@@ -50,15 +51,16 @@ function ownRules(input: WriteInput & Pick<OwnRbacInput, "reads">): ScopedRules 
 /** The ClusterRole has the name that it has with impersonation, so that a later `kubectl apply` takes these rights away. */
 export function ownRbacObjects(input: OwnRbacInput): readonly JsonObject[] {
   const rules = ownRules(input);
+  const name = objectNameOf(input.installation);
   const subject = subjectOf(input.bot);
   const { accounts } = input.granted;
   const [wide, narrow] = input.namespaces === null ? [rules.namespaces, []] : [[], rules.namespaces];
   return [
     ...(accounts === null ? [] : [namespaceObject(accounts)]),
-    clusterRole("countersign", merged([...cacheRules(input), ...rules.cluster, ...wide])),
-    clusterRoleBinding("countersign", "countersign", subject),
+    clusterRole(name, merged([...cacheRules(input), ...rules.cluster, ...wide])),
+    clusterRoleBinding(name, name, subject),
     ...scopedRbacObjects(
-      "countersign:own",
+      objectNameOf(input.installation, "own"),
       { namespaces: narrow, accounts: rules.accounts, cluster: [] },
       { places: { namespaces: input.namespaces, accounts }, subject },
     ),

@@ -1,21 +1,24 @@
 // Generates the RBAC objects of watches: of the account that `init` sets up, and for the changes that the bot must see.
+
 import type { JsonObject } from "../core/json/json.ts";
+import { type Installation, objectNameOf, watchesUserOf } from "../core/kube/installation.ts";
 import { type BotAccount, merged, subjectOf } from "./rbac.ts";
 import { clusterRole, clusterRoleBinding, type Rule, scopedRbacObjects } from "./rbac-objects.ts";
 import type { ReadRule } from "./rbac-own.ts";
 
-/** Only an account with this user gets rights from `countersign rbac`. Those of any other are the admin's to choose. */
-export const watchesUser = "countersign-watches";
+/** That of the bot without `installation`. */
+export const watchesUser = watchesUserOf(undefined);
 
 export function watchAccountObjects(
   reads: readonly ReadRule[],
   namespaces: readonly string[] | null,
+  installation?: Installation,
 ): readonly JsonObject[] {
   const of = (isWide: boolean) => merged(reads.filter(({ isClusterScoped }) => isClusterScoped === isWide));
   return scopedRbacObjects(
-    "countersign:watches",
+    objectNameOf(installation, "watches"),
     { namespaces: of(false), accounts: [], cluster: of(true) },
-    { places: { namespaces, accounts: null }, subject: subjectOf({ kind: "User", name: watchesUser }) },
+    { places: { namespaces, accounts: null }, subject: subjectOf({ kind: "User", name: watchesUserOf(installation) }) },
   );
 }
 
@@ -40,8 +43,12 @@ const jobRules: readonly Rule[] = [
 ];
 
 /** What the bot itself must watch for the channels. It asks for metadata only. */
-export function watchTriggerObjects(bot: BotAccount, followsAnnotations: boolean): readonly JsonObject[] {
-  const name = "countersign:watch-triggers";
+export function watchTriggerObjects(
+  bot: BotAccount,
+  followsAnnotations: boolean,
+  installation?: Installation,
+): readonly JsonObject[] {
+  const name = objectNameOf(installation, "watch-triggers");
   const rules = merged([...jobRules, ...(followsAnnotations ? annotationRules : [])]);
   return [clusterRole(name, rules), clusterRoleBinding(name, name, subjectOf(bot))];
 }

@@ -2,6 +2,7 @@
 
 import type { JsonObject } from "../core/json/json.ts";
 import { appKinds, gitRepositories } from "../core/kube/gitops-app.ts";
+import { type Installation, objectNameOf } from "../core/kube/installation.ts";
 import { approvedGroup } from "../core/kube/role.ts";
 import type { AccessRule } from "../core/verbs/action.ts";
 import {
@@ -36,6 +37,7 @@ interface Granted {
 }
 
 export interface RbacInput {
+  readonly installation?: Installation;
   readonly bot: BotAccount;
   /** The change verbs by role, with the rights that their calls need. Verbs without any get no role. */
   readonly verbs: readonly { readonly role: string; readonly access: readonly AccessRule[] }[];
@@ -76,19 +78,20 @@ export function rbacObjects(input: RbacInput): readonly JsonObject[] {
   const names = roles.map(({ name }) => name);
   const bot = subjectOf(input.bot);
   const toBot = { places, subject: bot };
+  const named = (part?: string): string => objectNameOf(input.installation, part);
   const shown = catalogueRules(input);
   return [
     ...(places.accounts === null ? [] : [namespaceObject(places.accounts)]),
-    clusterRole("countersign", [...cacheRules(input), reviewRule, ...impersonationRules(input, names)]),
-    clusterRoleBinding("countersign", "countersign", bot),
-    ...(input.constrained ? scopedRbacObjects("countersign:acts", actRules(roles), toBot) : []),
+    clusterRole(named(), [...cacheRules(input), reviewRule, ...impersonationRules(input, names)]),
+    clusterRoleBinding(named(), named(), bot),
+    ...(input.constrained ? scopedRbacObjects(named("acts"), actRules(roles), toBot) : []),
     ...(shown.length === 0
       ? []
       : [
-          clusterRole("countersign:catalogue", shown),
-          clusterRoleBinding("countersign:catalogue", "countersign:catalogue", groupSubject("system:authenticated")),
+          clusterRole(named("catalogue"), shown),
+          clusterRoleBinding(named("catalogue"), named("catalogue"), groupSubject("system:authenticated")),
         ]),
-    ...scopedRbacObjects("countersign:ends", endRules(input), toBot),
+    ...scopedRbacObjects(named("ends"), endRules(input), toBot),
     ...(input.standing ? [] : roles).flatMap(({ name, rules }) =>
       scopedRbacObjects(name, rules, { places, subject: groupSubject(name) }),
     ),
@@ -96,12 +99,12 @@ export function rbacObjects(input: RbacInput): readonly JsonObject[] {
 }
 
 /** What decides which rules a verb's calls need. */
-export type WriteInput = Pick<RbacInput, "verbs" | "listed" | "granted" | "clusterScoped">;
+export type WriteInput = Pick<RbacInput, "verbs" | "listed" | "granted" | "clusterScoped" | "installation">;
 
 /** The verbs that get any right, each by the name of its approved group. */
 export function approvedRoles(input: WriteInput): readonly { readonly name: string; readonly rules: ScopedRules }[] {
   return input.verbs
-    .map(({ role, access }) => ({ name: approvedGroup(role), rules: writeRules(access, input) }))
+    .map(({ role, access }) => ({ name: approvedGroup(role, input.installation), rules: writeRules(access, input) }))
     .filter(({ rules }) => [...rules.namespaces, ...rules.accounts, ...rules.cluster].length > 0);
 }
 

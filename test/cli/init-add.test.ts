@@ -194,7 +194,7 @@ test("a configuration written by hand keeps its rules, and its RBAC is left to t
   const { clusters, ...rest } = yaml("countersign.yaml");
   assert.deepEqual({ ...rest, clusters: clusters.slice(0, 2) }, before);
   assert.deepEqual(clusters[2].impersonation, before.clusters[0].impersonation);
-  assert.match(out, /are your own, so none was added[\s\S]*Print and apply the RBAC of staging again/);
+  assert.match(out, /are your own, so none was added[\s\S]*Write the RBAC of staging again/);
 });
 
 test("Guarantee (policy): init does not add a cluster a second time, under an environment without approvals", async (t) => {

@@ -127,12 +127,12 @@ test("with --namespaces, only the caches and cluster-scoped reads hold everywher
   for (const { subjects } of bindings) assert.partialDeepStrictEqual(subjects, [{ kind: "User", name: "robot" }]);
 });
 
-test("the output begins with ten comment lines, whatever the flags hold", async (t) => {
+test("the output begins with eleven comment lines, whatever the flags hold", async (t) => {
   for (const mapping of ["", mapped]) {
     const { out } = await print(t, [reads], { mapping, flags: ["--bot-user", "a\nb: c"] });
     assert.equal(
       out.split("\n").findIndex((line) => !line.startsWith("# ")),
-      10,
+      11,
     );
   }
 });

@@ -54,6 +54,7 @@ const changed = (from: string, to: string): Config => {
 const countersigned: readonly (readonly [what: string, from: string, to: string])[] = [
   ["how long requests keep their documents", "retention: { requests: 90d", "retention: { requests: 30d"],
   ["how long records keep their words", "records: 400d", "records: 91d"],
+  ["which bot of the cluster it is", "http: { port", "installation: team-b\nhttp: { port"],
   ["the archive", ", archive: /mnt/archive", ""],
   ["the issuer", "https://id.example.com", "https://evil.example.com"],
   ["the client", "clientId: c,", "clientId: d,"],

@@ -3,13 +3,13 @@
 import type { RequestId } from "../../core/ids.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import type { ClusterNames } from "../../core/kube/access.ts";
+import { grantLabelOf, type Installation } from "../../core/kube/installation.ts";
 import { apiVersionOf, collectionPath, fieldManager, type Kind, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import {
   type Credential,
   expiresAfterAnnotation,
   grantedToAnnotation,
-  grantLabel,
   grantReasonAnnotation,
   type RoleConfig,
 } from "../../core/records/access.ts";
@@ -17,6 +17,7 @@ import type { ObjectChange } from "../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 
 const rbac = "rbac.authorization.k8s.io";
+const secretType = "countersign.dev/grant";
 
 export interface GrantKinds {
   readonly serviceAccount: Kind;
@@ -47,6 +48,7 @@ export interface GrantSpec {
   readonly namespace: string | null;
   /** The namespace of a token's service account. */
   readonly accountNamespace: string;
+  readonly installation: Installation;
   readonly subject: ClusterNames;
   readonly lengthMs: number;
   readonly reason: string | null;
@@ -69,7 +71,7 @@ export function grantChanges(granting: GrantSpec): readonly ObjectChange[] {
   const { kinds, accountNamespace } = granting;
   return [
     creation(granting, kinds.serviceAccount, accountNamespace, { automountServiceAccountToken: false }),
-    creation(granting, kinds.secret, accountNamespace, { type: grantLabel }),
+    creation(granting, kinds.secret, accountNamespace, { type: secretType }),
     binding,
   ];
 }
@@ -95,7 +97,7 @@ function creation(granting: GrantSpec, kind: Kind, namespace: string | null, con
   const metadata = {
     name,
     ...(namespace === null ? {} : { namespace }),
-    labels: { [grantLabel]: id },
+    labels: { [grantLabelOf(granting.installation)]: id },
     annotations: {
       [expiresAfterAnnotation]: expiresAfter(lengthMs),
       [grantedToAnnotation]: subject.user,

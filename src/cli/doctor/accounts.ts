@@ -5,6 +5,7 @@ import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts"
 import { namesOf, writingAccounts } from "../../kubernetes/rbac-accounts.ts";
 import { type Check, type Finding, fail, ok } from "./finding.ts";
 import { mayActAs } from "./impersonation.ts";
+import { applyRbac } from "./reviews.ts";
 
 const requestKey = "countersign.dev/request";
 
@@ -30,7 +31,7 @@ async function checkCluster(cluster: InspectedCluster, config: Config): Promise<
   return fail(
     what,
     `The bot may not impersonate ${missing.join(", ")}, so what runs as an account is refused.`,
-    `Read what this prints, then apply it: countersign rbac --cluster ${cluster.name} … | kubectl apply -f -`,
+    applyRbac(cluster),
   );
 }
 

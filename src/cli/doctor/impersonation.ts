@@ -1,14 +1,14 @@
 // Checks that the bot can impersonate the configured people and groups in each cluster, and nobody else.
 
 import type { Access } from "../../core/kube/access.ts";
-import { approvedGroup, approvedPrefix } from "../../core/kube/role.ts";
+import { approvedGroup, approvedPrefixOf } from "../../core/kube/role.ts";
 import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import type { AccessRule } from "../../core/verbs/action.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
 import { approvedRoles } from "../../kubernetes/rbac.ts";
 import { constrainsImpersonation } from "../../kubernetes/server-version.ts";
 import { narrowestRights } from "../rbac-manifest.ts";
-import type { Rights } from "../rbac-summary.ts";
+import type { Rights } from "../rbac-options.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 import { applyRbac, briefly } from "./reviews.ts";
 
@@ -49,7 +49,7 @@ async function checkCluster(cluster: InspectedCluster, rights: Rights): Promise<
         `People's commands are refused. ${applyRbac(cluster)}`,
       ),
     );
-  const refused = unusable.flat().map((group) => group.slice(approvedPrefix.length));
+  const refused = unusable.flat().map((group) => group.slice(approvedPrefixOf(rights.installation).length));
   if (missing.length === 0 && refused.length > 0)
     findings.push(
       warn(what, `The policy allows verbs that the cluster would refuse: ${briefly(refused)}.`, applyRbac(cluster)),
@@ -141,7 +141,7 @@ function approvedGroupsOf(rights: Rights): Record<"usual" | "optional", readonly
   const roles = approvedRoles(rights).map(({ name }) => name);
   const usual = rights.verbs.flatMap(({ name, role, access }) =>
     // An installation without blue-green needs no right to patch Services.
-    name !== "switch" && isOfEveryCluster(access) ? [approvedGroup(role)] : [],
+    name !== "switch" && isOfEveryCluster(access) ? [approvedGroup(role, rights.installation)] : [],
   );
   return { usual: roles.filter((one) => usual.includes(one)), optional: roles.filter((one) => !usual.includes(one)) };
 }

@@ -3,13 +3,14 @@
 import { mayEverUse, rulesLettingIn } from "../../approvals/policy/may-ever.ts";
 import { accountPerson } from "../../core/account.ts";
 import type { AccountConfig, Config } from "../../core/config/config.ts";
+import { watchesUserOf } from "../../core/kube/installation.ts";
 import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
 import { watchRule } from "../../core/records/watch.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { accessTo } from "../../features/watches/model/reads.ts";
 import { readRule } from "../../features/watches/model/setup.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
-import { annotationRules, watchesUser } from "../../kubernetes/rbac-watches.ts";
+import { annotationRules } from "../../kubernetes/rbac-watches.ts";
 import { withClusters } from "../clusters.ts";
 import { type Check, type Finding, ok, warn } from "./finding.ts";
 import { accessesOf, applyRbac, briefly, formatAccess, reviewsOf } from "./reviews.ts";
@@ -49,7 +50,9 @@ export const checkWatches: Check = async ({ clusters, config }) => {
       reached.map(async (inspected) => {
         const cluster = open.get(inspected.name);
         const found =
-          cluster === null ? [] : await Promise.all(accounts.map((one) => checkAccount(cluster, inspected, one)));
+          cluster === null
+            ? []
+            : await Promise.all(accounts.map((one) => checkAccount(cluster, inspected, one, config)));
         return [...found, ...(await checkAnnotations(inspected, config))];
       }),
     )),
@@ -57,7 +60,12 @@ export const checkWatches: Check = async ({ clusters, config }) => {
   return ofClusters.flat();
 };
 
-async function checkAccount(cluster: Cluster, inspected: InspectedCluster, account: AccountConfig): Promise<Finding> {
+async function checkAccount(
+  cluster: Cluster,
+  inspected: InspectedCluster,
+  account: AccountConfig,
+  { installation }: Config,
+): Promise<Finding> {
   const what = `watches in ${inspected.name}`;
   const mayList = async (namespace: string | null): Promise<boolean> => {
     const answer = await cluster.mayDo(account, accessTo("pods", namespace));
@@ -70,7 +78,7 @@ async function checkAccount(cluster: Cluster, inspected: InspectedCluster, accou
     if (await mayList(namespace)) readable.push(namespace);
   if (readable.length > 0) return ok(what, `The account ${account.name} may read in ${briefly(readable)}.`);
   const bind = `Bind a role to it: kubectl -n NAMESPACE create rolebinding watches --clusterrole view --user ${account.user}`;
-  const fix = account.user === watchesUser ? applyRbac(inspected) : bind;
+  const fix = account.user === watchesUserOf(installation) ? applyRbac(inspected) : bind;
   return warn(what, `The account ${account.name} may list no pods, so its watches show nothing.`, fix);
 }
 

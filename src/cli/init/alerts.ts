@@ -1,7 +1,9 @@
 // Lets Alertmanager open incidents: the webhook's account and token, who is called, and Alertmanager's receiver.
+
 import { randomBytes } from "node:crypto";
 import { resolve } from "node:path";
-import { at, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { at, listAt, textAt } from "../../core/json/json.ts";
+import { alertsUserOf } from "../../core/kube/installation.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { UsageError } from "../args.ts";
 import { envFileBeside } from "../env-file.ts";
@@ -12,8 +14,6 @@ import { addSecret, beside, type Draft } from "./draft.ts";
 import type { Questions } from "./questions.ts";
 import { askPeople, type Workspace } from "./slack.ts";
 
-/** The user under which the bot reads an alert's evidence. */
-export const alertsUser = "countersign-alerts";
 const tokenEnv = "ALERT_WEBHOOK_TOKEN";
 export const tokenFileName = "countersign-alerts.token";
 const tokenSecret = "countersign-alerts";
@@ -29,7 +29,11 @@ export async function addAlerts(questions: Questions, draft: Draft, workspace: W
     initial: values === null ? "http://127.0.0.1:8080" : "http://countersign.countersign.svc",
     check: checkHttpUrl,
   });
-  config.addNamed(["accounts"], { name: "alerts", title: "Alertmanager", user: alertsUser });
+  config.addNamed(["accounts"], {
+    name: "alerts",
+    title: "Alertmanager",
+    user: alertsUserOf(textAt(config.json, "installation") || undefined),
+  });
   config.set(["incidents", "alerts"], { account: "alerts", tokenEnv });
   const when = { actions: "read", subjects: "account:alerts", assurance: "none" };
   config.addNamed(["policy", "rules"], { name: "alert-evidence", when, allow: true });
@@ -113,12 +117,3 @@ receivers:
         http_config: { authorization: { credentials_file: ${JSON.stringify(tokenFile)} } }
 `;
 }
-
-/** The role `view` has no Secrets. */
-export const alertsBinding: JsonObject = {
-  apiVersion: "rbac.authorization.k8s.io/v1",
-  kind: "ClusterRoleBinding",
-  metadata: { name: "countersign:alerts-view" },
-  roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: "view" },
-  subjects: [{ apiGroup: "rbac.authorization.k8s.io", kind: "User", name: alertsUser }],
-};

@@ -1,13 +1,18 @@
 // Lets channels watch their services: the account that reads, and the rules for it and for `watch`.
-import { at, listAt } from "../../core/json/json.ts";
-import { watchesUser } from "../../kubernetes/rbac-watches.ts";
+
+import { at, listAt, textAt } from "../../core/json/json.ts";
+import { watchesUserOf } from "../../core/kube/installation.ts";
 import type { Draft } from "./draft.ts";
 
 const rules = ["policy", "rules"];
 const asAccount = { actions: "read", subjects: "account:watches", assurance: "none" };
 
 export function addWatches({ config }: Draft, groups: readonly string[]): void {
-  config.addNamed(["accounts"], { name: "watches", title: "Watches", user: watchesUser });
+  config.addNamed(["accounts"], {
+    name: "watches",
+    title: "Watches",
+    user: watchesUserOf(textAt(config.json, "installation") || undefined),
+  });
   config.set(["watches"], { account: "watches" });
   config.addNamed(rules, { name: "watch", when: { verbs: "watch", groups }, allow: true });
   config.addNamed(rules, { name: "watch-reads", when: asAccount, allow: true });

@@ -92,13 +92,14 @@ export const grant = defineChange({
       same,
     });
     if (isRefusal(gained)) return gained;
-    const accountNamespace = grants.catalogue.namespace;
+    const { namespace: accountNamespace, installation } = grants.catalogue;
     return {
       kind: "cluster",
       role,
       credential,
       ...place,
       accountNamespace,
+      installation,
       grantee,
       names,
       kinds,

@@ -8,8 +8,11 @@ import { formatReplaced } from "../../core/policy/replaced-cluster.ts";
 import type { PolicyFile, PolicyInForce, PolicyText } from "../../core/ports/policy-file.ts";
 import type { ReplacedCluster } from "../../core/records/cluster-identity.ts";
 import type { Change, SettingChange } from "../../core/records/plan.ts";
-import { isRefusal, refuse } from "../../core/refusal.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
+import type { Grants } from "../../features/access/model/port.ts";
+
+const maxGrantsRead = 1_000;
 
 interface Facts {
   readonly inForce: PolicyInForce;
@@ -28,10 +31,13 @@ export const policyApply = defineChange({
   summary: "Apply a changed policy from the configuration file",
   examples: ["policy apply because platform now approves payments too"],
   params: {},
-  needs: ["policyFile"],
-  observe: async ({ policyFile }, _args, { approved = [] }) => {
+  needs: ["policyFile", "grants"],
+  observe: async ({ policyFile, grants }, _args, { approved = [] }) => {
     const offered = await policyFile.offered();
     if (isRefusal(offered)) return offered;
+    const isRenamed = offered.source.installation !== policyFile.inForce().source.installation;
+    const refusal = isRenamed ? await checkNoGrants(grants) : null;
+    if (refusal !== null) return refusal;
     const replaced = await policyFile.replacedClusters();
     const unchanged = replaced.length === 0 ? earlierChange(policyFile, offered, approved) : null;
     return { inForce: policyFile.inForce(), offered, replaced, unchanged };
@@ -58,6 +64,17 @@ export const policyApply = defineChange({
     });
   },
 });
+
+/** The reaper of another `installation` would not end them. */
+async function checkNoGrants(grants: Grants): Promise<Refusal | null> {
+  const open = await grants.list({ states: ["planned", "active", "ending"], limit: maxGrantsRead });
+  if (open.length < maxGrantsRead && open.every(({ membership }) => membership !== undefined)) return null;
+  return refuse(
+    "grants-active",
+    "The file changes “installation” while temporary access to a cluster is active. The reaper of the new name would not end it.",
+    "Wait until it has ended, or revoke it. To list it: `/ops grants`",
+  );
+}
 
 /** Planned anew, it would show the keys that the upgrade put under approval, and so lose its votes. */
 function earlierChange(file: PolicyFile, offered: PolicyText, [change]: readonly Change[]): SettingChange | null {

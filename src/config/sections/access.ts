@@ -2,6 +2,7 @@
 
 import { type AccessTargetConfig, membershipOf } from "../../core/config/access-targets.ts";
 import * as s from "../../core/config/settings.ts";
+import { type Installation, objectNameOf } from "../../core/kube/installation.ts";
 import type { RightsRule } from "../../core/kube/rights.ts";
 import type { AccessConfig, Credential, RoleConfig } from "../../core/records/access.ts";
 import { uniqueNames } from "../checks.ts";
@@ -51,29 +52,33 @@ export const access = s.optional("Access that ends by itself.", {
   targets,
   maxFor: s.duration("The longest time for roles without their own `maxFor`.", { default: "4h" }),
   namespace: s.kind<string>({ type: "string", pattern: "^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$" })(
-    "The namespace for service accounts of grants by token, and their empty Secrets. It must exist; use it for nothing else.",
+    "The namespace for service accounts of grants by token, and their empty Secrets. It must exist; use it for nothing else. With `installation`, the default ends in that name.",
     { default: "countersign-grants", examples: ["countersign-grants"] },
   ),
   admins: groups("Groups. Their members can end any grant.", { default: [] }),
 });
 
-export function accessConfig({
-  roles,
-  targets: systems,
-  namespace,
-  admins,
-  maxForMs,
-}: s.ValueOf<typeof access>): AccessConfig {
+export function accessConfig(
+  { roles, targets: systems, namespace, admins, maxForMs }: s.ValueOf<typeof access>,
+  installation: Installation,
+): AccessConfig {
   const known = targetConfigs(systems);
-  return { namespace, admins, targets: known, roles: roles.map((one) => roleConfig(one, { maxForMs, known })) };
+  return {
+    namespace,
+    admins,
+    targets: known,
+    roles: roles.map((one) => roleConfig(one, { maxForMs, known, installation })),
+    ...(installation && { installation }),
+  };
 }
 
 interface RoleContext {
   readonly maxForMs: number;
   readonly known: readonly AccessTargetConfig[];
+  readonly installation: Installation;
 }
 
-function roleConfig(read: Role, { maxForMs, known }: RoleContext): RoleConfig {
+function roleConfig(read: Role, { maxForMs, known, installation }: RoleContext): RoleConfig {
   const { name: called, title, scope, allowStreams, credential, rules } = read;
   const target = known.find((one) => one.name === read.on);
   return {
@@ -81,7 +86,7 @@ function roleConfig(read: Role, { maxForMs, known }: RoleContext): RoleConfig {
     title,
     scope,
     allowStreams,
-    bound: target === undefined ? boundRole(read) : membershipIn(target, called),
+    bound: target === undefined ? boundRole(read, installation) : membershipIn(target, called),
     rules: rules?.map((one): RightsRule => ({ ...one, nonResourceURLs: [] })) ?? null,
     credentials: target === undefined ? credential : ["membership"],
     maxForMs: read.maxForMs ?? maxForMs,
@@ -91,10 +96,10 @@ function roleConfig(read: Role, { maxForMs, known }: RoleContext): RoleConfig {
 /**
  * A role with its own rules gets a prefixed name in the cluster, so that it is never confused with another ClusterRole.
  */
-function boundRole({ name: called, clusterRole, role: local }: Role): RoleConfig["bound"] {
+function boundRole({ name: called, clusterRole, role: local }: Role, installation: Installation): RoleConfig["bound"] {
   if (clusterRole !== undefined) return { kind: "ClusterRole", name: clusterRole };
   if (local !== undefined) return { kind: "Role", name: local };
-  return { kind: "ClusterRole", name: `countersign:grant:${called}` };
+  return { kind: "ClusterRole", name: objectNameOf(installation, `grant:${called}`) };
 }
 
 /** Validation reports a role that its target does not map. */

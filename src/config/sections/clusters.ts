@@ -1,9 +1,11 @@
 // Defines the `clusters` section: how the bot reaches each cluster and impersonates people there.
+
 import { isAbsolute } from "node:path";
+import { isReservedName } from "../../core/account.ts";
 import type { ClusterConfig, ImpersonationConfig } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, type JsonObject } from "../../core/json/json.ts";
-import { approvedPrefix } from "../../core/kube/role.ts";
+import type { Installation } from "../../core/kube/installation.ts";
 import { isOwnVariable } from "../../core/secrets/own-variables.ts";
 import { followsSecretFlag } from "../../core/secrets/secret-names.ts";
 import { keysIn, namesAt, prefixProblemPaths, uniqueNames, unless, unlessText } from "../checks.ts";
@@ -11,8 +13,8 @@ import { clusterName, name } from "../kinds.ts";
 
 /** Nobody may have a name that is reserved for the cluster itself or for approvals. */
 const isUnreservedName = unlessText(
-  (written) => ![approvedPrefix, "system:"].some((reserved) => written.startsWith(reserved)),
-  `is reserved: names with system: belong to the cluster, names with ${approvedPrefix} to approvals.`,
+  (written) => !isReservedName(written),
+  "is reserved: names with system: belong to the cluster, names with countersign:approved: to approvals.",
 );
 const isExtraKey = unlessText(
   (key) => /^[a-z0-9][a-z0-9._/-]{0,200}$/.test(key) && key !== "countersign.dev/request",
@@ -149,7 +151,11 @@ export const clusters = s.list("The clusters that the bot works on.", cluster, {
   check: (written) => [...uniqueNames("cluster")(written), ...oneDefault(written)],
 });
 
-export function clusterConfig(read: s.ValueOf<typeof cluster>, isOnly: boolean): ClusterConfig {
+export function clusterConfig(
+  read: s.ValueOf<typeof cluster>,
+  isOnly: boolean,
+  installation: Installation,
+): ClusterConfig {
   const { kubeconfig, context, inCluster, publicServer, impersonation: mapped } = read;
   return {
     name: read.name,
@@ -167,7 +173,7 @@ export function clusterConfig(read: s.ValueOf<typeof cluster>, isOnly: boolean):
     isDefault: read.default ?? isOnly,
     unstablePaths: read.ignoreDifferences,
     ...(read.watchTlsSecrets && { watchTlsSecrets: true }),
-    ...(mapped && { impersonation: impersonationConfig(mapped) }),
+    ...(mapped && { impersonation: { ...impersonationConfig(mapped), ...(installation && { installation }) } }),
   };
 }
 

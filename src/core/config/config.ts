@@ -15,6 +15,8 @@ import type { AuthConfig } from "./auth.ts";
 import type { Prices } from "./prices.ts";
 
 export interface Config {
+  /** Tells this bot from others in its clusters. Absent: it has the plain names. */
+  readonly installation?: string;
   readonly clusters: readonly ClusterConfig[];
   readonly channels: {
     /** Where cards go unless a rule says otherwise. Name or id. */
@@ -222,6 +224,8 @@ export interface ImpersonationConfig {
   readonly unlinked: { readonly user: string; readonly groups: readonly string[] } | null;
   /** The configuration has no `identity`, so nobody can sign in. */
   readonly lacksSignIn?: true;
+  /** The configuration's, which names the approved groups. */
+  readonly installation?: string;
 }
 
 /** `user` and `groups` are its names in every cluster. */

@@ -16,7 +16,17 @@ function isSame(a: JsonObject[string] | undefined, b: JsonObject[string] | undef
   return a === undefined || b === undefined ? a === b : canonicalJson(a) === canonicalJson(b);
 }
 
-const readAtStart = ["clusters", "identity", "channels", "afterChange", "prices", "jobs", "http", "operations"];
+const readAtStart = [
+  "installation",
+  "clusters",
+  "identity",
+  "channels",
+  "afterChange",
+  "prices",
+  "jobs",
+  "http",
+  "operations",
+];
 
 /** Returns the settings that the bot reads at start-up. It restarts by itself when a change to them is accepted. */
 export function startupSettingsOf(source: JsonObject): JsonObject {

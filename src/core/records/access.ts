@@ -45,10 +45,14 @@ export interface AccessConfig {
   readonly namespace: string;
   /** Groups whose members may end any grant. */
   readonly admins: readonly GroupName[];
+  /** The configuration's, which names the label of grants. */
+  readonly installation?: string;
 }
 
-/** The label on every object of a grant. Its value is the request id. */
-export const grantLabel = "countersign.dev/grant";
+/** What the reaper lists. A service account's Secret is removed with it. */
+export const grantResources = ["rolebindings", "clusterrolebindings", "serviceaccounts"] as const;
+export type GrantResource = (typeof grantResources)[number];
+
 /** How long after its creation an object of a grant is to be removed: `7200s`. Covered by the approved digest. */
 export const expiresAfterAnnotation = "countersign.dev/expires-after";
 /** These two annotations show the beneficiary and the requester's reason to people who inspect the cluster. */

@@ -14,7 +14,7 @@ import { isRefusal } from "../../core/refusal.ts";
 
 /** If no catalogue role is named, a role with unknown rights is assumed. */
 export function simulateGrant(
-  { roles, namespace: accountNamespace }: Pick<AccessConfig, "roles" | "namespace">,
+  { roles, namespace: accountNamespace, installation }: Pick<AccessConfig, "roles" | "namespace" | "installation">,
   { verb, args, places }: Pick<QuestionInput, "verb" | "args" | "places">,
 ): Pick<Plan, "changes" | "access" | "risks"> {
   const role = roles.find(({ name }) => name === args.role) ?? anyRole;
@@ -49,6 +49,7 @@ export function simulateGrant(
             role,
             credential,
             accountNamespace,
+            installation,
             namespace: scope.namespace,
             subject: { user: "", groups: [] },
             lengthMs: 0,

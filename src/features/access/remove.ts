@@ -1,9 +1,10 @@
 // Removes a grant's objects or membership and verifies that they are gone. Safe to repeat or run concurrently.
 
-import { textAt } from "../../core/json/json.ts";
+import { mapAt, textAt } from "../../core/json/json.ts";
+import { grantIdIn } from "../../core/kube/installation.ts";
 import { type Call, fullName, type KubeObject, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
 import type { Cluster, WriteOutcome } from "../../core/ports/clusters.ts";
-import { type Grant, grantLabel, type HeldMembership } from "../../core/records/access.ts";
+import type { Grant, HeldMembership } from "../../core/records/access.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import type { Deps } from "../../dispatch/deps.ts";
@@ -110,7 +111,7 @@ async function ownObject(cluster: Cluster, grant: Grant, object: ObjectRef): Pro
 /** A label can be taken off by whoever may write the object; its uid stays. */
 export function isOfGrant(live: KubeObject, grant: Grant, object: ObjectRef): boolean {
   const isSame = object.uid !== "" && textAt(live, "metadata", "uid") === object.uid;
-  return isSame || textAt(live, "metadata", "labels", grantLabel) === grant.id;
+  return isSame || grantIdIn(mapAt(live, "metadata", "labels")) === grant.id;
 }
 
 function deletionOf(object: ObjectRef): Call {

@@ -5,7 +5,7 @@ import { at, type Json, textAt } from "../../core/json/json.ts";
 import type { Access } from "../../core/kube/access.ts";
 import { accessesOf, formatAccess } from "../../core/kube/call-access.ts";
 import type { Call } from "../../core/kube/kube.ts";
-import { approvedPrefix } from "../../core/kube/role.ts";
+import { isApprovedGroup } from "../../core/kube/role.ts";
 import type { Allowed } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
@@ -70,7 +70,7 @@ interface MissingPermission {
 }
 
 function missingPermission(cluster: string, { who, access, reason }: MissingPermission): Refusal {
-  const role = who.groups.find((group) => group.startsWith(approvedPrefix));
+  const role = who.groups.find(isApprovedGroup);
   const place = access.namespace === null ? "" : ` in ${access.namespace}`;
   const even = role === undefined ? "" : `, even with the approved group ${role}`;
   const because = reason === "" ? "" : ` (${visible(reason).slice(0, 300)})`;

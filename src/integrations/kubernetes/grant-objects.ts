@@ -3,17 +3,15 @@
 
 import { canonicalJson } from "../../core/json/digest.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
+import { grantLabelOf, type Installation } from "../../core/kube/installation.ts";
 import type { Clock } from "../../core/ports/clock.ts";
-import { expiresAfterAnnotation, grantLabel } from "../../core/records/access.ts";
+import { expiresAfterAnnotation, type GrantResource, grantResources } from "../../core/records/access.ts";
 import type { Answer } from "./answer.ts";
 import type { Connection } from "./connect.ts";
 import { ClusterHttp, type NoAnswer } from "./request.ts";
 
-const resources = [
-  ["rolebindings", "/apis/rbac.authorization.k8s.io/v1"],
-  ["clusterrolebindings", "/apis/rbac.authorization.k8s.io/v1"],
-  ["serviceaccounts", "/api/v1"],
-] as const;
+const rootOf = (resource: GrantResource): string =>
+  resource === "serviceaccounts" ? "/api/v1" : "/apis/rbac.authorization.k8s.io/v1";
 
 export interface GrantObjectsOptions {
   readonly connection: Connection;
@@ -21,12 +19,14 @@ export interface GrantObjectsOptions {
   readonly version: string;
   /** The namespace of the service accounts of token grants. No other is searched for them. */
   readonly namespace: string;
+  /** Grants of other bots have another label, and are not listed. */
+  readonly installation?: Installation;
+  /** What grants can consist of with this configuration. Default: all. */
+  readonly resources?: readonly GrantResource[];
 }
 
-type Resource = (typeof resources)[number][0];
-
 export interface FoundObject {
-  readonly resource: Resource;
+  readonly resource: GrantResource;
   readonly namespace: string | null;
   readonly name: string;
   readonly uid: string;
@@ -49,11 +49,22 @@ export class GrantObjects {
   readonly #http: ClusterHttp;
   readonly #clock: Clock;
   readonly #namespace: string;
+  readonly #label: string;
+  readonly #resources: readonly GrantResource[];
 
-  constructor({ connection, clock, version, namespace }: GrantObjectsOptions) {
+  constructor({
+    connection,
+    clock,
+    version,
+    namespace,
+    installation,
+    resources = grantResources,
+  }: GrantObjectsOptions) {
     this.#http = new ClusterHttp(connection, clock, version);
     this.#clock = clock;
     this.#namespace = namespace;
+    this.#label = grantLabelOf(installation);
+    this.#resources = resources;
   }
 
   /**
@@ -65,9 +76,9 @@ export class GrantObjects {
     let now = Number.NEGATIVE_INFINITY;
     const objects: FoundObject[] = [];
     const failed: Error[] = [];
-    for (const [resource, root] of resources) {
+    for (const resource of this.#resources) {
       try {
-        const some = await this.#listed(resource, root);
+        const some = await this.#listed(resource);
         now = Math.max(now, some.now);
         objects.push(...some.objects);
       } catch (error) {
@@ -75,22 +86,22 @@ export class GrantObjects {
       }
     }
     const [first] = failed;
-    if (first !== undefined && failed.length === resources.length) throw first;
+    if (first !== undefined && failed.length === this.#resources.length) throw first;
     return { now, objects, failed };
   }
 
-  async #listed(resource: Resource, root: string): Promise<Omit<Found, "failed">> {
+  async #listed(resource: GrantResource): Promise<Omit<Found, "failed">> {
     let now = Number.NEGATIVE_INFINITY;
     const objects: FoundObject[] = [];
     const place = resource === "serviceaccounts" ? `/namespaces/${this.#namespace}` : "";
     let next = "";
     do {
-      const query = { labelSelector: grantLabel, limit: pageSize, ...(next === "" ? {} : { continue: next }) };
-      const answer = await this.#sent({ method: "GET", path: `${root}${place}/${resource}`, query });
+      const query = { labelSelector: this.#label, limit: pageSize, ...(next === "" ? {} : { continue: next }) };
+      const answer = await this.#sent({ method: "GET", path: `${rootOf(resource)}${place}/${resource}`, query });
       const body = bodyOf(answer, `list ${resource}`);
       const date = Date.parse(answer.header("date"));
       now = Math.max(now, Number.isNaN(date) ? this.#clock.now() : date);
-      objects.push(...listAt(body, "items").map((item) => foundObject(resource, item)));
+      objects.push(...listAt(body, "items").map((item) => foundObject(resource, item, this.#label)));
       next = textAt(body, "metadata", "continue");
     } while (next !== "");
     return { now, objects };
@@ -98,13 +109,12 @@ export class GrantObjects {
 
   /** Succeeds if the object is already gone. Another object of that name is left alone (the uid is a precondition). */
   async remove({ resource, namespace, name, uid }: FoundObject): Promise<void> {
-    const root = resources.find(([one]) => one === resource)?.[1] ?? "";
     // The token is bound to the Secret named after its account. Deleting that revokes it, whatever happens to the
     // account.
     if (resource === "serviceaccounts" && namespace !== null)
       await this.#delete(`/api/v1/namespaces/${namespace}/secrets/${name}`, null);
     const place = namespace === null ? "" : `/namespaces/${namespace}`;
-    await this.#delete(`${root}${place}/${resource}/${name}`, uid);
+    await this.#delete(`${rootOf(resource)}${place}/${resource}/${name}`, uid);
   }
 
   async #delete(path: string, uid: string | null): Promise<void> {
@@ -128,7 +138,7 @@ function bodyOf(answer: Answer, what: string): Json {
   throw new Error(`the cluster refused to ${what}: ${answer.status} ${reason}`.trim());
 }
 
-function foundObject(resource: Resource, item: Json): FoundObject {
+function foundObject(resource: GrantResource, item: Json, label: string): FoundObject {
   const createdAt = Date.parse(textAt(item, "metadata", "creationTimestamp"));
   const namespace = textAt(item, "metadata", "namespace");
   return {
@@ -136,7 +146,7 @@ function foundObject(resource: Resource, item: Json): FoundObject {
     namespace: namespace === "" ? null : namespace,
     name: textAt(item, "metadata", "name"),
     uid: textAt(item, "metadata", "uid"),
-    grant: textAt(item, "metadata", "labels", grantLabel),
+    grant: textAt(item, "metadata", "labels", label),
     createdAt: Number.isNaN(createdAt) ? null : createdAt,
     expiresAfter: textAt(item, "metadata", "annotations", expiresAfterAnnotation),
   };

@@ -47,7 +47,9 @@ export function clusterIdentityOf(cluster: string, mapping: ImpersonationConfig 
   if (hasExpiredGroups(mapping, caller.person) && caller.role !== null) return groupsExpired(cluster, caller.person);
   const bad = badName(own);
   if (bad !== null) return badlyNamed(cluster, bad);
-  return caller.role === null ? own : { ...own, groups: [...own.groups, approvedGroup(caller.role)] };
+  return caller.role === null
+    ? own
+    : { ...own, groups: [...own.groups, approvedGroup(caller.role, mapping.installation)] };
 }
 
 function accountIdentity(cluster: string, { user, groups }: ClusterNames, { role, person }: PersonCaller): Who {

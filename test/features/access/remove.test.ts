@@ -1,7 +1,7 @@
 // Tests that a grant counts as removed only when that is read back, and that nothing of others is removed with it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type Grant, grantLabel } from "../../../src/core/records/access.ts";
+import type { Grant } from "../../../src/core/records/access.ts";
 import { objectChanges } from "../../../src/core/records/plan.ts";
 import { type Refusal, refuse } from "../../../src/core/refusal.ts";
 import { removeGrant } from "../../../src/features/access/remove.ts";
@@ -33,7 +33,10 @@ const gone = "gone: Checked: the cluster no longer allows it.";
 
 test("an object is the grant's by its uid or by its label, and any other of that name is left alone", async () => {
   assert.equal(await remove([binding, null]), `1 deleted, ${gone}`);
-  assert.equal(await remove([{ metadata: { uid: "u2", labels: { [grantLabel]: id } } }, null]), `1 deleted, ${gone}`);
+  assert.equal(
+    await remove([{ metadata: { uid: "u2", labels: { "countersign.dev/grant": id } } }, null]),
+    `1 deleted, ${gone}`,
+  );
   assert.equal(await remove([{ metadata: { uid: "u2" } }]), `0 deleted, ${gone}`);
 });
 

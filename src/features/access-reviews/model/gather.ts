@@ -2,8 +2,9 @@
 
 import { digestOf } from "../../../core/json/digest.ts";
 import { type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { grantIdIn } from "../../../core/kube/installation.ts";
 import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
-import { type Grant, grantLabel } from "../../../core/records/access.ts";
+import type { Grant } from "../../../core/records/access.ts";
 import type { AccessReviewItem, AccessReviewTerms } from "../../../core/records/access-review.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { type ClusterReader, readAcross, targetsAcross } from "../../../kubernetes/live/across-clusters.ts";
@@ -55,7 +56,7 @@ async function ofGrant({ ports }: ClusterReader, { id, role, where, beneficiary,
 
 /** Anybody can set a label, so the label alone hides no binding. */
 function isOfGrant({ ref, object }: Live, grants: readonly Grant[]): boolean {
-  const label = textAt(object, "metadata", "labels", grantLabel);
+  const label = grantIdIn(mapAt(object, "metadata", "labels"));
   return grants.some(({ id, objects }) => id === label && objects.some((one) => fullName(one) === fullName(ref)));
 }
 

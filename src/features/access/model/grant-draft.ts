@@ -5,6 +5,7 @@ import { accountNames, type GrantKinds, grantChanges } from "../../../changes/gr
 import { utc } from "../../../changes/grants/grant-time.ts";
 import { asClusterName, type RequestId } from "../../../core/ids.ts";
 import type { ClusterNames } from "../../../core/kube/access.ts";
+import type { Installation } from "../../../core/kube/installation.ts";
 import type { RightsRule } from "../../../core/kube/rights.ts";
 import type { Person, PersonRef } from "../../../core/person.ts";
 import type { Credential, PlannedAccess, RoleConfig } from "../../../core/records/access.ts";
@@ -23,6 +24,7 @@ export interface GrantFacts {
   readonly cluster: string;
   readonly namespace: string | null;
   readonly accountNamespace: string;
+  readonly installation: Installation;
   readonly grantee: Person;
   readonly names: ClusterNames;
   readonly kinds: GrantKinds;
@@ -50,6 +52,7 @@ export function grantDraft(facts: GrantFacts, { lengthMs, commandContext, benefi
     namespace,
     lengthMs,
     accountNamespace: facts.accountNamespace,
+    installation: facts.installation,
     subject: names,
     reason: reasonOf(commandContext.person, commandContext.reason),
   });

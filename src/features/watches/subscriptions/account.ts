@@ -1,9 +1,10 @@
 // Finds the account that a channel's watches read as.
+
 import { accountPerson } from "../../../core/account.ts";
+import { watchesUserOf } from "../../../core/kube/installation.ts";
 import type { Person } from "../../../core/person.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { watchesUser } from "../../../kubernetes/rbac-watches.ts";
 import { readRule } from "../model/setup.ts";
 
 export function accountNamed({ inForce }: Deps, name: string | undefined): Person | null {
@@ -36,16 +37,16 @@ export async function accountOfChannel(deps: Deps, channelId: string, before?: s
     if (id === channelId) return account;
     if (id === null && account === before) kept = account;
   }
-  return kept ?? usual ?? noAccount();
+  return kept ?? usual ?? noAccount(deps);
 }
 
-const noAccount = (): Refusal => ({
+const noAccount = ({ config }: Deps): Refusal => ({
   ...refuse(
     "no-watch-account",
     "The configuration names no account for this channel's watches.",
     [
       "The bot's admin must add:",
-      `accounts: [{ name: watches, title: Watches, user: ${watchesUser} }]`,
+      `accounts: [{ name: watches, title: Watches, user: ${watchesUserOf(config.installation)} }]`,
       "watches: { account: watches }",
       `and the rule ${readRule("watches")}`,
       "Then they apply the output of countersign rbac, and type `/ops policy apply because watches`",

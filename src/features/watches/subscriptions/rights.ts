@@ -1,6 +1,8 @@
 // Decides whether an account may read what a topic shows, and whether a watch's creator may read the same.
+
 import { decidePolicy } from "../../../approvals/policy/policy.ts";
 import { questionOf } from "../../../approvals/policy/question.ts";
+import { watchesUserOf } from "../../../core/kube/installation.ts";
 import { singularOf } from "../../../core/kube/kube.ts";
 import type { Person } from "../../../core/person.ts";
 import { policyRequesterOf } from "../../../core/policy/policy.ts";
@@ -12,7 +14,6 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import { mayRead } from "../../../dispatch/names/may-read.ts";
 import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
 import { placesOf } from "../../../kubernetes/live/places.ts";
-import { watchesUser } from "../../../kubernetes/rbac-watches.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
 import { formatScope, targetOf } from "../model/format.ts";
 import { accessTo, topicReads } from "../model/reads.ts";
@@ -104,7 +105,7 @@ export async function checkAccount(
   return forAdmin(
     "cluster-forbids",
     `The account “${account.name}” may not list ${missing.join(", ")} in ${scope.cluster}:${scope.namespace}.`,
-    `The cluster's admin can ${user === watchesUser ? print : bind}`,
+    `The cluster's admin can ${user === watchesUserOf(deps.config.installation) ? print : bind}`,
   );
 }
 

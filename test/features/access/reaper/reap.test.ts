@@ -5,7 +5,7 @@ import { type TestContext, test } from "node:test";
 import { startSampleCluster } from "../../../../demo/cluster/cluster.ts";
 import type { JsonObject } from "../../../../demo/cluster/json.ts";
 import type { Log } from "../../../../src/core/ports/log.ts";
-import { expiresAfterAnnotation, grantLabel } from "../../../../src/core/records/access.ts";
+import { expiresAfterAnnotation } from "../../../../src/core/records/access.ts";
 import { systemClock } from "../../../../src/core/time/system-clock.ts";
 import { reapOnce, startReaper } from "../../../../src/features/access/reaper/reap.ts";
 import { connect } from "../../../../src/integrations/kubernetes/connect.ts";
@@ -21,7 +21,7 @@ function grantObject(kind: string, id: string, expiresAfter: string, content: Js
   const metadata = {
     name: name(id),
     ...(kind === "ClusterRoleBinding" ? {} : { namespace: "shop" }),
-    labels: { [grantLabel]: id },
+    labels: { "countersign.dev/grant": id },
     annotations: { [expiresAfterAnnotation]: expiresAfter },
   };
   return { apiVersion, kind, metadata, ...content };

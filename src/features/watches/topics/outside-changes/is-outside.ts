@@ -1,8 +1,9 @@
 // Decides whether a write came from outside: not from the bot, and not from what owns the object.
+
 import { at, listAt, mapAt, textAt } from "../../../../core/json/json.ts";
+import { grantIdIn } from "../../../../core/kube/installation.ts";
 import { exactName, type Locator } from "../../../../core/kube/kube.ts";
 import type { RecentChange, WriteDetails } from "../../../../core/ports/recent-changes.ts";
-import { grantLabel } from "../../../../core/records/access.ts";
 import { isPending, releaseIn } from "../../../../core/records/helm.ts";
 import { objectChanges } from "../../../../core/records/plan.ts";
 import type { Request } from "../../../../core/records/request.ts";
@@ -34,8 +35,7 @@ export async function isOutside(look: Look, change: Write, object: Locator, all:
   const { by, write } = change;
   const metadata = mapAt(write.outline, "metadata");
   const isByHand = by !== null && isInteractiveManager(by);
-  const isDependent =
-    listAt(metadata, "ownerReferences").length > 0 || at(metadata, "labels", grantLabel) !== undefined;
+  const isDependent = listAt(metadata, "ownerReferences").length > 0 || grantIdIn(mapAt(metadata, "labels")) !== null;
   if (!isByHand && isDependent && (by !== null || !isScaledToZero(change))) return false;
   if (!isByHand && isScaling(change) && (await isByAutoscaler(look, change, object))) return false;
   if (by !== null && by !== applyManager) return true;

@@ -1,0 +1,46 @@
+// Says how an RBAC manifest is installed: by Helm in the cluster that the bot runs in, and by kubectl elsewhere.
+
+import { packageFile } from "../app/version.ts";
+import type { ClusterConfig } from "../core/config/config.ts";
+import { textAt } from "../core/json/json.ts";
+import { botNamespaceOf } from "../core/kube/installation.ts";
+import type { RbacInput } from "../kubernetes/rbac.ts";
+import { shellWord } from "./output.ts";
+import type { RbacOptions } from "./rbac-options.ts";
+import { rbacFileName, type SavedRbac } from "./rbac-saved.ts";
+
+type Install = Pick<RbacInput, "bot" | "installation"> & Pick<RbacOptions, "kubectl">;
+
+/** Helm can't upgrade what kubectl has applied, so a manifest is for one of the two. */
+export function isForChart({ access }: ClusterConfig, { kubectl }: Pick<Install, "kubectl">): boolean {
+  return access.kind === "in-cluster" && kubectl !== true;
+}
+
+/** They name no path of this machine, so that everybody gets the same file. */
+export function headingLines(cluster: ClusterConfig, install: Install): readonly string[] {
+  const title = `Countersign's rights in cluster ${cluster.name}, printed by countersign rbac`;
+  if (!isForChart(cluster, install)) return [`${title}; apply with kubectl apply -f -`];
+  return [
+    `${title} for the Helm chart. Don't apply it with kubectl: Helm's upgrades would then fail.`,
+    `Install: helm ${upgrade(install, "CHART", rbacFileName(cluster.name))}`,
+  ];
+}
+
+/** An unknown context gets a placeholder, so that the command can't hit another cluster. */
+export function installCommand(
+  file: string,
+  cluster: ClusterConfig,
+  install: Install & Pick<SavedRbac, "setup">,
+): string {
+  const context = shellWord(textAt(install.setup, "context") || "YOUR_CONTEXT");
+  const kubeconfig = textAt(install.setup, "kubeconfig");
+  const from = kubeconfig === "" ? "" : `--kubeconfig ${shellWord(kubeconfig)} `;
+  return isForChart(cluster, install)
+    ? `helm ${from}--kube-context ${context} ${upgrade(install, packageFile("deploy/helm/countersign"), file)}`
+    : `kubectl ${from}--context ${context} apply -f ${shellWord(file)}`;
+}
+
+function upgrade({ bot, installation }: Install, chart: string, file: string): string {
+  const namespace = bot.kind === "User" ? botNamespaceOf(installation) : bot.namespace;
+  return `upgrade countersign ${shellWord(chart)} -n ${shellWord(namespace)} --reset-then-reuse-values --set-file rbac.objects=${shellWord(file)}`;
+}

@@ -1,0 +1,32 @@
+// The types of what `countersign rbac` is asked for, and of the rights that follow from it.
+
+import type { BotAccount, RbacInput } from "../kubernetes/rbac.ts";
+import type { OwnRbacInput } from "../kubernetes/rbac-own.ts";
+import type { VerbRights } from "./rbac-verbs.ts";
+
+/** The flags of `countersign rbac`. */
+export interface RbacOptions {
+  readonly bot: BotAccount;
+  readonly constrained: boolean;
+  readonly namespaces?: readonly string[] | undefined;
+  /** Such as `configmaps` and `deployments.apps`. */
+  readonly kinds?: readonly string[] | undefined;
+  readonly groups?: readonly string[] | undefined;
+  readonly users?: readonly string[] | undefined;
+  readonly clusterScoped?: boolean | undefined;
+  readonly standing?: boolean | undefined;
+  readonly watchSecrets?: boolean | undefined;
+  readonly watchApps?: boolean | undefined;
+  readonly allVerbs?: boolean | undefined;
+  /** The admin applies it with kubectl, although the bot runs in this cluster. */
+  readonly kubectl?: boolean | undefined;
+  /** `init` set the cluster up, and gives the account of alerts its rights. Elsewhere the admin chose them. */
+  readonly isOfInit?: boolean;
+}
+
+export type Rights = Omit<RbacInput & OwnRbacInput, "verbs"> & {
+  readonly verbs: readonly VerbRights[];
+  readonly allVerbs: boolean;
+  readonly kubectl: boolean;
+  readonly isOfInit: boolean;
+};

@@ -1,0 +1,69 @@
+// Remembers the options of a cluster's RBAC in the last lines of its file, so that printing it again gives no wider rights.
+import { dirname, join } from "node:path";
+import { at, isJsonObject, type Json, type JsonObject, textAt } from "../core/json/json.ts";
+import { tryJson } from "../core/json/read-json.ts";
+import type { BotAccount } from "../kubernetes/rbac.ts";
+import { UsageError } from "./args.ts";
+import { readText } from "./init/draft.ts";
+import type { RbacOptions } from "./rbac-options.ts";
+
+export const initMarker = "# For the next countersign init: ";
+const rbacMarker = "# For the next countersign rbac: ";
+const lists = ["namespaces", "kinds", "groups", "users"];
+const flags = ["constrained", "clusterScoped", "standing", "watchSecrets", "watchApps", "allVerbs", "kubectl"];
+
+export interface SavedRbac {
+  readonly options: Partial<RbacOptions>;
+  /** What `init` knows of the cluster. null: it did not write this file. */
+  readonly setup: JsonObject | null;
+}
+
+export const rbacFileName = (cluster: string): string => `rbac-${cluster}.yaml`;
+
+export const rbacFileBeside = (configFile: string, cluster: string): string =>
+  join(dirname(configFile), rbacFileName(cluster));
+
+/** Throws if a line is damaged: without it the rights could be wider. */
+export function readSavedRbac(file: string): SavedRbac {
+  const lines = (readText(file) ?? "").split("\n");
+  const damaged = (what: string) =>
+    new UsageError(`${file}: can't read ${what}. Restore the file, or delete it and give all flags again.`);
+  const lineOf = (marker: string): JsonObject | null => {
+    const line = lines.find((one) => one.startsWith(marker));
+    if (line === undefined) return null;
+    const saved = tryJson(line.slice(marker.length));
+    if (!isJsonObject(saved)) throw damaged(`the line “${marker.trim()}”`);
+    return saved;
+  };
+  const setup = lineOf(initMarker);
+  const { bot, ...options }: JsonObject = {
+    ...lineOf(rbacMarker),
+    ...(setup && { bot: at(setup, "bot") ?? null, constrained: at(setup, "constrained") ?? null }),
+  };
+  const wrong = Object.entries(options).find(([key, value]) => !isOption(key, value));
+  if (wrong !== undefined) throw damaged(`the saved option “${wrong[0]}”`);
+  if (bot !== undefined && textAt(bot, "name") === "") throw damaged("the saved option “bot”");
+  return { options: { ...options, ...(bot !== undefined && { bot: botOf(bot) }) }, setup };
+}
+
+function isOption(key: string, value: Json): boolean {
+  if (flags.includes(key)) return typeof value === "boolean";
+  return lists.includes(key) && Array.isArray(value) && value.every((one) => typeof one === "string");
+}
+
+function botOf(saved: Json): BotAccount {
+  const [name, namespace] = [textAt(saved, "name"), textAt(saved, "namespace")];
+  return namespace === "" ? { kind: "User", name } : { kind: "ServiceAccount", namespace, name };
+}
+
+/** The bot and the form of impersonation stand in `init`'s line, if there is one. */
+export function formatSavedRbac(options: RbacOptions, setup: object | null): string {
+  const { bot, constrained } = options;
+  const given = Object.entries(options).filter(
+    ([key, value]) => key !== "constrained" && [...lists, ...flags].includes(key) && value !== undefined,
+  );
+  const line = (marker: string, saved: object) => `${marker}${JSON.stringify(saved)}\n`;
+  if (setup === null) return line(rbacMarker, { bot, constrained, ...Object.fromEntries(given) });
+  const own = given.length === 0 ? "" : line(rbacMarker, Object.fromEntries(given));
+  return own + line(initMarker, { ...setup, bot, constrained });
+}

@@ -1,0 +1,31 @@
+// Defines the `installation` key, and checks that a further bot uses no name of the first one.
+import type { Config } from "../../core/config/config.ts";
+import * as s from "../../core/config/settings.ts";
+import {
+  alertsUserOf,
+  checkInstallation,
+  grantsNamespaceOf,
+  installationPattern,
+  watchesUserOf,
+} from "../../core/kube/installation.ts";
+
+export const installation = s.kind<string>({ type: "string", pattern: installationPattern, examples: ["team-b"] })(
+  "A name for each further bot that shares a cluster. Its roles, approved groups, grants, reaper and admission rules then have names of their own.",
+);
+
+/** A copied configuration would otherwise act with the first bot's rights, or make tokens for its grants. */
+export function installationProblems({ installation: own, accounts, access }: Config): readonly s.Problem[] {
+  if (own === undefined) return [];
+  const taken = (path: s.Problem["path"], written: string, nameOf: (installation: string | undefined) => string) =>
+    written === nameOf(undefined)
+      ? [{ path, says: `“${written}” belongs to the bot without “installation”. Write ${nameOf(own)}.` }]
+      : [];
+  const says = checkInstallation(own);
+  return [
+    ...(says === null ? [] : [{ path: ["installation"], says }]),
+    ...accounts.flatMap(({ user }, index) =>
+      [watchesUserOf, alertsUserOf].flatMap((nameOf) => taken(["accounts", index, "user"], user, nameOf)),
+    ),
+    ...taken(["access", "namespace"], access.namespace, grantsNamespaceOf),
+  ];
+}

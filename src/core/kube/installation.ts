@@ -1,0 +1,47 @@
+// Names what a bot has in a cluster, so that several bots can share one. deploy/helm/countersign derives the same names.
+import type { JsonObject } from "../json/json.ts";
+
+/** The configuration's `installation`. The first bot of a cluster has none. */
+export type Installation = string | undefined;
+
+/** Short enough for the name of a label and of a namespace. */
+export const installationPattern = "^[a-z]([-a-z0-9]{0,28}[a-z0-9])?$";
+
+/** Returns what is wrong with the name, or null. */
+export function checkInstallation(name: string): string | null {
+  if (!new RegExp(installationPattern).test(name))
+    return "Write up to 30 lower-case letters, digits and hyphens, beginning with a letter, such as team-b.";
+  // The bot's namespace would be that of another bot's grants.
+  return /^grants(-|$)/.test(name) ? "Write a name that does not begin with “grants”." : null;
+}
+
+const suffix = (separator: string, installation: Installation): string =>
+  installation === undefined ? "" : `${separator}${installation}`;
+
+/** `countersign:acts`, `countersign.team-b:acts`. No name of one bot begins with a prefix of another's. */
+export function objectNameOf(installation: Installation, part?: string): string {
+  return `countersign${suffix(".", installation)}${suffix(":", part)}`;
+}
+
+/** The value of `app.kubernetes.io/managed-by` on all that `countersign rbac` prints. */
+export const rbacManagerOf = (installation: Installation): string => `countersign-rbac${suffix(".", installation)}`;
+
+/** The label on every object of a grant. Its value is the request id. A reaper selects by the key. */
+export const grantLabelOf = (installation: Installation): string => `countersign.dev/grant${suffix(".", installation)}`;
+
+/** The request id in the grant label of any bot, so also in this bot's from before a change of `installation`. */
+export function grantIdIn(labels: JsonObject): string | null {
+  const [, id] = Object.entries(labels).find(([key]) => /^countersign\.dev\/grant(\.|$)/.test(key)) ?? [];
+  return typeof id === "string" ? id : null;
+}
+
+/** Where the bot runs, unless the admin chooses another namespace. */
+export const botNamespaceOf = (installation: Installation): string => `countersign${suffix("-", installation)}`;
+
+/** The default of `access.namespace`. */
+export const grantsNamespaceOf = (installation: Installation): string =>
+  `countersign-grants${suffix("-", installation)}`;
+
+/** Only accounts with these two users get rights from `countersign rbac`. Those of any other are the admin's to choose. */
+export const watchesUserOf = (installation: Installation): string => `countersign-watches${suffix(".", installation)}`;
+export const alertsUserOf = (installation: Installation): string => `countersign-alerts${suffix(".", installation)}`;
