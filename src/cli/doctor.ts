@@ -42,6 +42,7 @@ import { checkGroups } from "./doctor/groups.ts";
 import { checkHelm } from "./doctor/helm.ts";
 import { checkIdentity } from "./doctor/identity.ts";
 import { checkImpersonation } from "./doctor/impersonation.ts";
+import { doctorInPod } from "./doctor/in-pod.ts";
 import { checkKeys } from "./doctor/keys.ts";
 import { checkListings } from "./doctor/listings.ts";
 import { checkPins } from "./doctor/pins.ts";
@@ -115,7 +116,13 @@ export async function runDoctor({
     !env.KUBERNETES_SERVICE_HOST &&
     (config?.clusters.some(({ access }) => access.kind === "in-cluster") ?? false);
   if (isOutsidePod)
-    report([fail("clusters", "The configuration has inCluster, and this is not a pod.", `Run it there: ${inPod}`)]);
+    report([
+      fail(
+        "clusters",
+        "The configuration has inCluster, and this is not a pod.",
+        `Run it there: ${doctorInPod(file, config)}`,
+      ),
+    ]);
   const skip = isOutsidePod ? podParts : skipped;
   if (written !== null && !skip.includes("store")) report(checkPins(written, env));
   if (config !== null) await runChecks(config, { auth, env, skip, uses, tell: report });
@@ -125,8 +132,6 @@ export async function runDoctor({
   write(`\n${counts.ok} ok, ${counted(counts.warnings, "warning")}, ${counts.failed} failed\n`);
   return counts;
 }
-
-const inPod = "kubectl -n countersign exec deployment/countersign -- node /app/dist/src/cli.js doctor";
 
 type Report = (findings: readonly Finding[]) => void;
 

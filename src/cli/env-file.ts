@@ -1,6 +1,6 @@
 // Reads and writes countersign.env, the file of secrets beside the configuration.
 // Its format is that of `kubectl create secret --from-env-file`: NAME=VALUE, with the value as it stands.
-import { statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { mebibyte, readLimited } from "../core/files/read-limited.ts";
 import { textOrThrow } from "../core/text/decode-text.ts";
@@ -16,7 +16,12 @@ export function loadEnvFile(file: string, env: NodeJS.ProcessEnv): void {
   // This also keeps out a file that came with somebody else's repository.
   if (process.platform !== "win32" && (stats.mode & 0o077) !== 0)
     throw new Error(`${file} holds secrets, and other users can read or change it. Run: chmod 600 ${file}`);
-  for (const [name, value] of parseEnvFile(textOrThrow(readLimited(file, mebibyte), file), file)) env[name] ||= value;
+  for (const [name, value] of readEnvFile(file)) env[name] ||= value;
+}
+
+/** Empty if there is no such file. */
+export function readEnvFile(file: string): ReadonlyMap<string, string> {
+  return existsSync(file) ? parseEnvFile(textOrThrow(readLimited(file, mebibyte), file), file) : new Map();
 }
 
 /** Errors name the line and never quote it. */

@@ -15,14 +15,21 @@ import type { CliRun } from "./commands.ts";
 import { podParts, runDoctor } from "./doctor.ts";
 import { envFileBeside, envFileName, withVariables } from "./env-file.ts";
 import { addAlerts, tokenFileName } from "./init/alerts.ts";
+import { homeOf } from "./init/cluster-setup.ts";
 import { addCluster } from "./init/clusters.ts";
 import { beside, casesFileOf, type Draft, readText, secretName, YamlFile } from "./init/draft.ts";
 import { type OutputFile, writeFiles } from "./init/files.ts";
+import { type Build, chooseImage, readBuild } from "./init/image.ts";
+import { recallCluster } from "./init/known-clusters.ts";
 import { askApprovers, confirmApprovable } from "./init/lockout.ts";
+import { shellWithoutSecrets } from "./init/login.ts";
+import { askInstallation } from "./init/other-bots.ts";
 import { podKubeconfigName } from "./init/pod-access.ts";
 import { addBaseRules, askPolicy, startingPolicyOf } from "./init/policies.ts";
 import { Cancelled, Questions } from "./init/questions.ts";
 import { rbacFiles } from "./init/rbac-files.ts";
+import { takeRotatedSecrets } from "./init/rotate.ts";
+import type { Run } from "./init/run.ts";
 import { addSignIn } from "./init/sign-in.ts";
 import { appLink, askChannels, askPeople, openWorkspace, prepareChannels, type Workspace } from "./init/slack.ts";
 import { firstCommand, ownCommand, rbacSteps, startSteps, type Written } from "./init/steps.ts";
@@ -30,7 +37,8 @@ import { runbookFilesBeside } from "./runbook-directory.ts";
 import { configFile, readConfig } from "./settings.ts";
 
 const answerFlags = [
-  ...["add", "runs-on", "image", "policy", "engineers", "approvers", "approvals-channel", "audit-channel"],
+  ...["add", "runs-on", "image", "namespace", "installation", "storage-class"],
+  ...["policy", "engineers", "approvers", "approvals-channel", "audit-channel"],
   ...["context", "name", "environment", "with", "prometheus-url", "alertmanager-url", "loki-url"],
   ...["cloud-identity", "bot-user", "on-call", "time-zone", "url"],
   ...["issuer", "client-id", "slack-client-id", "idp-engineers", "idp-approvers", "user-prefix"],
@@ -47,7 +55,9 @@ const options = {
   ...Object.fromEntries(answerFlags.map((flag) => [flag, { type: "string" } as const])),
 } as const;
 
-export const init: CliRun = async (argv, env) => {
+export const init: CliRun = (argv, env) => runInit(argv, env, readBuild());
+
+export async function runInit(argv: readonly string[], env: NodeJS.ProcessEnv, build: Build): Promise<number> {
   const { values } = parseOptions({ args: [...argv], options, strict: true });
   const {
     config: file,
@@ -69,20 +79,25 @@ export const init: CliRun = async (argv, env) => {
   }
   try {
     const draft = await openDraft(questions, configFile(file, env));
+    if (draft.config.isNew) await chooseImage(questions, draft, build);
     const workspace = await openWorkspace(questions, draft, env, hasAgentView);
-    const run = { questions, draft, workspace, kubeconfig, env, allowLockout };
+    const shell = shellWithoutSecrets(draft, env);
+    const run = { questions, draft, workspace, kubeconfig, shell, env, allowLockout, build };
     const afterWriting = await (draft.config.isNew ? setUp(run) : add(run));
     questions.refuseUnusedFlags();
     const config = load(draft);
-    await confirmApprovable(questions, config, workspace, allowLockout);
+    if (!draft.isRotation) await confirmApprovable(questions, config, workspace, allowLockout);
     const changed = await writeFiles(questions, filesOf(draft, config), overwrite === true);
-    if (changed.length === 0 && draft.manualSteps.length === 0) {
+    // A release's version is in no file, so its Helm command is always due.
+    const hasSteps =
+      draft.manualSteps.length > 0 || draft.isRotation || (draft.values !== null && build.release !== null);
+    if (changed.length === 0 && !hasSteps) {
       questions.print("All files are up to date.");
       return 0;
     }
     if (changed.length > 0) questions.say(`Wrote ${changed.join(", ")}.`);
     await afterWriting?.();
-    return await finish(questions, { draft, config, changed }, { ...env, ...Object.fromEntries(draft.secrets) });
+    return await finish(questions, { draft, config, changed, build }, { ...env, ...Object.fromEntries(draft.secrets) });
   } catch (error) {
     // Whoever answers questions needs no list of flags.
     if (error instanceof UsageError && questions.isInteractive) questions.warn(redact(error.message));
@@ -90,7 +105,7 @@ export const init: CliRun = async (argv, env) => {
     questions.print("Stopped. No file was written.");
     return 1;
   }
-};
+}
 
 async function openDraft(questions: Questions, file: string): Promise<Draft> {
   const schema = relative(resolve(dirname(file)), packageFile("countersign.schema.json"));
@@ -110,17 +125,6 @@ async function openDraft(questions: Questions, file: string): Promise<Draft> {
     throw new UsageError(
       `The bot runs in a cluster, so init also edits the chart's values. Put them into ${values.file}.`,
     );
-  if (values !== null && config.isNew) {
-    const repository = await questions.text({
-      flag: "image",
-      message: "To which repository will you push its image? Such as registry.example.com/countersign",
-      check: (answer) =>
-        /^[a-z0-9][\w.-]*(:\d+(?=\/))?(\/[a-z0-9][a-z0-9._-]*)*$/.test(answer)
-          ? null
-          : "Write the repository without a tag and without https://.",
-    });
-    values.set(["image", "repository"], repository);
-  }
   const cases = new YamlFile(
     casesFileOf(file),
     `# To run these cases: countersign policy test ${basename(casesFileOf(file))}\n\npolicy: ${JSON.stringify(basename(file))}\n`,
@@ -134,23 +138,26 @@ async function openDraft(questions: Questions, file: string): Promise<Draft> {
     secrets: new Map(),
     otherFiles: new Map(),
     addedClusters: new Map(),
+    knownClusters: new Map(),
+    buildsImage: false,
+    isRotation: false,
     addsSignIn: false,
     manualSteps: [],
   };
 }
 
-interface Run {
-  readonly questions: Questions;
-  readonly draft: Draft;
+interface WholeRun extends Run {
   readonly workspace: Workspace;
-  readonly kubeconfig: string | null;
+  readonly build: Build;
   readonly env: NodeJS.ProcessEnv;
   readonly allowLockout: boolean;
 }
 
 /** Returns what changes Slack, so that a cancelled run leaves nothing behind. */
-async function setUp({ questions, draft, workspace, kubeconfig, allowLockout }: Run): Promise<() => Promise<void>> {
+async function setUp(run: WholeRun): Promise<() => Promise<void>> {
+  const { questions, draft, workspace, allowLockout } = run;
   const { config } = draft;
+  if (questions.has("installation")) await askInstallation(run);
   const channels = await askChannels(questions, workspace, draft);
   const approvals = await askPolicy(questions);
   const message = "Who may look at the clusters and ask for changes?";
@@ -164,7 +171,7 @@ async function setUp({ questions, draft, workspace, kubeconfig, allowLockout }: 
   const checkpoints = draft.values === null ? inFull("countersign-checkpoints") : "/var/lib/countersign-checkpoints";
   config.set(["audit"], { checkpoints });
   addBaseRules(draft, approvals);
-  do await addCluster(questions, draft, { kubeconfig, approvals });
+  do await addCluster(run, approvals);
   while (await questions.confirm("Add another cluster?", false));
   const hasAlertmanager = listAt(config.json, "alertmanager").length > 0;
   if (
@@ -175,17 +182,24 @@ async function setUp({ questions, draft, workspace, kubeconfig, allowLockout }: 
   return () => prepareChannels(questions, workspace, channels, [...new Set([...engineers.ids, ...approvers.ids])]);
 }
 
-async function add({ questions, draft, workspace, kubeconfig, env }: Run): Promise<undefined> {
+async function add(run: WholeRun): Promise<undefined> {
+  const { questions, draft, workspace, env, build } = run;
   const what = await questions.select(
     { flag: "add", message: `${draft.config.file} exists. What do you want to add?` },
     [
       { value: "cluster", label: "A cluster" },
       { value: "alerts", label: "Incidents from Alertmanager's alerts" },
       { value: "sign-in", label: "Company sign-in", hint: "people then act with their own rights" },
-      { value: "rbac", label: "Nothing: write the RBAC again", hint: "after you changed the policy by hand" },
+      { value: "rbac", label: "Nothing: write the RBAC again", hint: "after an upgrade, or a change of the policy" },
+      { value: "tokens", label: "Nothing: replace tokens" },
     ],
   );
-  if (what === "cluster") await addCluster(questions, draft, { kubeconfig, approvals: startingPolicyOf(draft) });
+  draft.isRotation = what === "tokens";
+  for (const cluster of listAt(draft.config.json, "clusters"))
+    if (!draft.isRotation || textAt(cluster, "name") === homeOf(draft)) await recallCluster(run, cluster);
+  await takeRotatedSecrets(run, env);
+  if (!draft.isRotation) await chooseImage(questions, draft, build);
+  if (what === "cluster") await addCluster(run, startingPolicyOf(draft));
   else if (what === "alerts") await addAlerts(questions, draft, workspace);
   else if (what === "sign-in") await addSignIn(questions, draft, env);
 }
@@ -206,7 +220,9 @@ function filesOf(draft: Draft, config: Config): readonly OutputFile[] {
   if (secrets.size > 0 && readText(gitignore)?.includes(envFileName) === false)
     draft.manualSteps.push(`Keep the secrets out of Git. Add to ${gitignore}: ${ignored.join(" ")}`);
   const envText = withVariables(readText(envFile) ?? "", secrets);
-  if (secrets.size > 0) refuseLostSecrets(draft, envText);
+  if (secrets.size > 0 || draft.isRotation) refuseLostSecrets(draft, envText);
+  const envFiles = secrets.size > 0 ? [{ file: envFile, text: envText, isSecret: true }] : [];
+  if (draft.isRotation) return envFiles;
   const yamlFiles = [
     draft.config,
     ...(listAt(cases.json, "cases").length > 0 ? [cases] : []),
@@ -217,7 +233,7 @@ function filesOf(draft: Draft, config: Config): readonly OutputFile[] {
     ...rbacFiles(draft, config),
     ...[...draft.otherFiles].map(([file, text]) => ({ file, text })),
     ...(podKubeconfig ? [{ file: podKubeconfig.file, text: podKubeconfig.text, isSecret: true }] : []),
-    ...(secrets.size > 0 ? [{ file: envFile, text: envText, isSecret: true }] : []),
+    ...envFiles,
     ...(existsSync(gitignore) || !draft.config.isNew ? [] : [{ file: gitignore, text: `${ignored.join("\n")}\n` }]),
   ];
 }

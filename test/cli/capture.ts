@@ -7,8 +7,12 @@ export interface CliResult {
   readonly err: string;
 }
 
+export function runCli(argv: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<CliResult> {
+  return captured(() => run(argv, env));
+}
+
 /** One at a time: standard output and error are this process's own. The test runner's events pass as bytes, and go on. */
-export async function runCli(argv: readonly string[], env: Readonly<Record<string, string>> = {}): Promise<CliResult> {
+export async function captured(command: () => Promise<number>): Promise<CliResult> {
   const said = { out: "", err: "" };
   const { stdout, stderr } = process;
   const [out, err] = [stdout.write, stderr.write];
@@ -19,7 +23,7 @@ export async function runCli(argv: readonly string[], env: Readonly<Record<strin
     said.err += text;
   }, err.bind(stderr));
   try {
-    const code = await run(argv, env);
+    const code = await command();
     return { code, ...said };
   } finally {
     stdout.write = out;

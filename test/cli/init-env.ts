@@ -9,6 +9,7 @@ import type { LocalSlackOptions } from "../../demo/slack/local-slack.ts";
 import { startLocalSlack } from "../../demo/slack/start.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { runCli } from "./capture.ts";
+import { startGateway } from "./init-gateway.ts";
 
 export function service(namespace: string, name: string, spec: object, metadata: object = {}): JsonObject {
   return { apiVersion: "v1", kind: "Service", metadata: { name, namespace, ...metadata }, spec } as JsonObject;
@@ -94,32 +95,53 @@ const tokens = {
   "token-of-bot": { user: "bot", groups: [] },
 };
 
+interface InitEnvOptions {
+  readonly slack?: Partial<LocalSlackOptions>;
+  readonly users?: Record<string, object>;
+  /** For the first cluster. */
+  readonly seed?: readonly JsonObject[];
+  /** Both clusters have one address, and the token picks one. */
+  readonly oneAddress?: boolean;
+  /** No answer names its FlowSchema. */
+  readonly stripsHeaders?: boolean;
+}
+
+/** The lines of `init`'s last steps that are commands. */
+export const commandsIn = (out: string): readonly string[] =>
+  (out.split("\nNext:\n")[1] ?? "").split("\n").flatMap((line) => (line.startsWith("   ") ? line.trim() : []));
+
 /** The contexts `admin` and `bot` lead to one cluster. `other-admin`, `other-bot` and each of `users` lead to another. */
-export async function startInitEnv(
-  t: TestContext,
-  options: { slack?: Partial<LocalSlackOptions>; users?: Record<string, object> } = {},
-) {
+export async function startInitEnv(t: TestContext, options: InitEnvOptions = {}) {
   const slack = await startLocalSlack({ port: 0, limits: "off", ...options.slack });
   t.after(() => slack.stop());
   const cluster = await startSampleCluster({
     tokens,
-    seed: [{ apiVersion: "v1", kind: "Namespace", metadata: { name: "monitoring" } }, ...monitoringServices],
+    seed: [
+      { apiVersion: "v1", kind: "Namespace", metadata: { name: "monitoring" } },
+      ...monitoringServices,
+      ...(options.seed ?? []),
+    ],
   });
   t.after(() => cluster.stop());
   const given = Object.values(options.users ?? {}).flatMap((user) => ("token" in user ? [user.token] : []));
   const other = await startSampleCluster({
     name: "other",
-    tokens: { ...Object.fromEntries(given.map((token) => [token, { user: "bot", groups: [] }])), ...tokens },
+    tokens: {
+      ...Object.fromEntries(given.map((token) => [token, { user: "bot", groups: [] }])),
+      ...tokens,
+      "token-of-other-admin": tokens["token-of-admin"],
+      "token-of-other-bot": tokens["token-of-bot"],
+    },
   });
   t.after(() => other.stop());
+  const byToken = (token: string) => (token.includes("other") ? other : cluster);
+  const first = await startGateway(t, options.oneAddress ? byToken : () => cluster, options);
+  const second = options.oneAddress ? first : await startGateway(t, () => other, options);
   const directory = temporaryDirectory(t);
   const kubeconfig = join(temporaryDirectory(t), "config");
   const users = Object.entries({
     ...Object.fromEntries(
-      ["admin", "bot", "other-admin", "other-bot"].map((name) => [
-        name,
-        { token: `token-of-${name.replace("other-", "")}` },
-      ]),
+      ["admin", "bot", "other-admin", "other-bot"].map((name) => [name, { token: `token-of-${name}` }]),
     ),
     ...options.users,
   });
@@ -128,7 +150,10 @@ export async function startInitEnv(
     JSON.stringify({
       apiVersion: "v1",
       kind: "Config",
-      clusters: [cluster, other].map(({ name, url }) => ({ name, cluster: { server: url } })),
+      clusters: Object.entries({ sample: first, other: second }).map(([name, server]) => ({
+        name,
+        cluster: { server },
+      })),
       users: users.map(([name, user]) => ({ name, user })),
       contexts: users.map(([name]) => ({
         name,
@@ -144,6 +169,9 @@ export async function startInitEnv(
   return {
     slack,
     cluster,
+    other,
+    kubeconfig,
+    slackTokens,
     directory,
     path,
     read,

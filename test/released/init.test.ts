@@ -53,6 +53,9 @@ for (const { name, directory, text } of releases.filter((one) => existsSync(join
       secrets: new Map(),
       otherFiles: new Map(),
       addedClusters: new Map(),
+      knownClusters: new Map(),
+      buildsImage: false,
+      isRotation: false,
       addsSignIn: false,
       manualSteps: [],
     };

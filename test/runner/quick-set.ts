@@ -55,6 +55,8 @@ export const slowFiles: readonly string[] = [
   "test/cli/doctor.test.ts",
   "test/cli/file-encodings.test.ts",
   "test/cli/init-add.test.ts",
+  "test/cli/init-clusters.test.ts",
+  "test/cli/init-steps.test.ts",
   "test/cli/init.test.ts",
   "test/cli/login.test.ts",
   "test/cli/mcp.test.ts",

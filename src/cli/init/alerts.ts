@@ -1,22 +1,26 @@
 // Lets Alertmanager open incidents: the webhook's account and token, who is called, and Alertmanager's receiver.
 
 import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { at, listAt, textAt } from "../../core/json/json.ts";
-import { alertsUserOf } from "../../core/kube/installation.ts";
+import { alertsUserOf, objectNameOf } from "../../core/kube/installation.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { UsageError } from "../args.ts";
 import { envFileBeside } from "../env-file.ts";
 import { shellWord } from "../output.ts";
 import { checkHttpUrl } from "./answers.ts";
-import { commandFor } from "./cluster-setup.ts";
-import { addSecret, beside, type Draft } from "./draft.ts";
+import { applySecret, commandFor, namespaceOf } from "./cluster-setup.ts";
+import { addSecret, beside, type Draft, installationOf } from "./draft.ts";
 import type { Questions } from "./questions.ts";
 import { askPeople, type Workspace } from "./slack.ts";
 
 const tokenEnv = "ALERT_WEBHOOK_TOKEN";
 export const tokenFileName = "countersign-alerts.token";
-const tokenSecret = "countersign-alerts";
+
+/** Two bots may share an Alertmanager. Its operator makes a volume's name from this one, which can't have a dot. */
+const receiverOf = (draft: Draft): string => objectNameOf(installationOf(draft)).replace(".", "-");
+const tokenSecretOf = (draft: Draft): string => receiverOf(draft).replace("countersign", "countersign-alerts");
 
 export async function addAlerts(questions: Questions, draft: Draft, workspace: Workspace): Promise<void> {
   const { config, values } = draft;
@@ -26,13 +30,13 @@ export async function addAlerts(questions: Questions, draft: Draft, workspace: W
   const url = await questions.text({
     flag: "url",
     message: "Under which address does Alertmanager reach the bot?",
-    initial: values === null ? "http://127.0.0.1:8080" : "http://countersign.countersign.svc",
+    initial: values === null ? "http://127.0.0.1:8080" : `http://countersign.${namespaceOf(draft, "countersign")}.svc`,
     check: checkHttpUrl,
   });
   config.addNamed(["accounts"], {
     name: "alerts",
     title: "Alertmanager",
-    user: alertsUserOf(textAt(config.json, "installation") || undefined),
+    user: alertsUserOf(installationOf(draft)),
   });
   config.set(["incidents", "alerts"], { account: "alerts", tokenEnv });
   const when = { actions: "read", subjects: "account:alerts", assurance: "none" };
@@ -46,13 +50,12 @@ export async function addAlerts(questions: Questions, draft: Draft, workspace: W
   const isLocal = values === null && ["127.0.0.1", "localhost"].includes(hostname);
   if (isLocal && !["", "8080"].includes(port)) config.set(["http", "port"], Number(port));
   const file = beside(draft, "alertmanager-receiver.yaml");
-  const tokenFile = isLocal ? resolve(beside(draft, tokenFileName)) : `/etc/alertmanager/secrets/${tokenSecret}/token`;
-  draft.otherFiles.set(file, receiverText(url, tokenFile));
-  const read = `sed -n 's/^${tokenEnv}=//p' ${shellWord(envFileBeside(config.file))}`;
+  const tokenFile = isLocal
+    ? resolve(beside(draft, tokenFileName))
+    : `/etc/alertmanager/secrets/${tokenSecretOf(draft)}/token`;
+  draft.otherFiles.set(file, receiverText(draft, url, tokenFile));
   draft.manualSteps.push(
-    isLocal
-      ? `Put the token into a file, and let Alertmanager's user read it:\n  (umask 077; ${read} >${shellWord(tokenFile)})`
-      : `Give Alertmanager the token, in its namespace:\n  ${read} | ${createSecret(draft)}`,
+    alertTokenStep(draft, isLocal),
     `Merge ${file} into Alertmanager's configuration, as its comments say.`,
   );
   if (values === null && !isLocal)
@@ -61,12 +64,21 @@ export async function addAlerts(questions: Questions, draft: Draft, workspace: W
     );
 }
 
+/** By default it goes where the first such step put it. */
+export function alertTokenStep(draft: Draft, isLocal = existsSync(beside(draft, tokenFileName))): string {
+  const read = `sed -n 's/^${tokenEnv}=//p' ${shellWord(envFileBeside(draft.config.file))}`;
+  return isLocal
+    ? `Put the token into a file, and let Alertmanager's user read it:\n  (umask 077; ${read} >${shellWord(resolve(beside(draft, tokenFileName)))})`
+    : `Give Alertmanager the token, in its namespace:\n  ${read} | ${createSecret(draft)}`;
+}
+
 /** In the cluster and namespace of the first Alertmanager, where the configuration tells them. */
 function createSecret(draft: Draft): string {
   const { json } = draft.config;
   const cluster = textAt(json, "alertmanager", 0, "clusters", 0) || textAt(json, "clusters", 0, "name");
   const namespace = /\.([a-z0-9-]+)\.svc\b/.exec(textAt(json, "alertmanager", 0, "url"))?.[1] ?? "monitoring";
-  return `${commandFor("kubectl", draft, cluster)} -n ${namespace} create secret generic ${tokenSecret} --from-file=token=/dev/stdin`;
+  const kubectl = `${commandFor("kubectl", draft, cluster)} -n ${namespace}`;
+  return applySecret(kubectl, tokenSecretOf(draft), "--from-file=token=/dev/stdin");
 }
 
 /** Without a schedule an incident invites nobody. */
@@ -98,19 +110,19 @@ function checkTimeZone(timeZone: string): string | null {
   }
 }
 
-function receiverText(url: string, tokenFile: string): string {
+function receiverText(draft: Draft, url: string, tokenFile: string): string {
   return `# Merge this into Alertmanager's configuration. Each critical alert then opens an incident, and still goes where it goes today.
 # To check that: amtool config routes test --config.file FILE severity=critical
 # With kube-prometheus-stack: Helm replaces whole lists, so keep all your routes and receivers under alertmanager.config, also
-# the chart's "null" receiver and its route for Watchdog. Set alertmanager.alertmanagerSpec.secrets to [${tokenSecret}].
+# the chart's "null" receiver and its route for Watchdog. Set alertmanager.alertmanagerSpec.secrets to [${tokenSecretOf(draft)}].
 route:
   routes:
     # First:
-    - { receiver: countersign, matchers: ['severity="critical"'], continue: true }
+    - { receiver: ${receiverOf(draft)}, matchers: ['severity="critical"'], continue: true }
     # Here your own routes. Last, or else your default receiver would no longer get critical alerts:
     - { matchers: ['severity="critical"'] }
 receivers:
-  - name: countersign
+  - name: ${receiverOf(draft)}
     webhook_configs:
       - url: ${JSON.stringify(`${url.replace(/\/+$/, "")}/alertmanager`)}
         max_alerts: 20000

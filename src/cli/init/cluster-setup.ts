@@ -2,8 +2,9 @@
 
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { at, textAt } from "../../core/json/json.ts";
+import { at, listAt, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
+import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
 import { shellWord } from "../output.ts";
 import { initMarker, rbacFileName } from "../rbac-saved.ts";
 import { beside, type ClusterSetup, type Draft, readText } from "./draft.ts";
@@ -22,15 +23,38 @@ export function setupOf(draft: Draft, cluster: string): ClusterSetup | null {
     context: textAt(saved, "context"),
     kubeconfig: textAt(saved, "kubeconfig") || null,
     server: textAt(saved, "server"),
+    ...(textAt(saved, "uid") !== "" && { uid: textAt(saved, "uid") }),
     bot: namespace === "" ? { kind: "User", name } : { kind: "ServiceAccount", namespace, name },
     constrained: at(saved, "constrained") === true,
   };
 }
 
-/** The start of a command for that cluster. An unknown context gets a placeholder, so that it can't hit another cluster. */
+/** The name of the cluster that the bot runs in, or "". */
+export function homeOf({ config }: Draft): string {
+  return textAt(
+    listAt(config.json, "clusters").find((one) => at(one, "inCluster") === true),
+    "name",
+  );
+}
+
+export const homeSurveyOf = (draft: Draft): Survey | undefined => draft.knownClusters.get(homeOf(draft))?.admin?.survey;
+
+/** The bot's own. A guess could replace another bot's Secret. */
+export function namespaceOf(draft: Draft, unknown = "BOT_NAMESPACE"): string {
+  const bot = setupOf(draft, homeOf(draft))?.bot;
+  return bot?.kind === "ServiceAccount" ? bot.namespace : unknown;
+}
+
+export const adminPlaceholder = "ADMIN_CONTEXT";
+
+/** The start of a command for that cluster. It names only a context that the cluster has answered in this run. */
 export function commandFor(program: "kubectl" | "helm", draft: Draft, cluster: string): string {
-  const { context = "YOUR_CONTEXT", kubeconfig = null } = setupOf(draft, cluster) ?? {};
+  const { context = adminPlaceholder, kubeconfig = null } = draft.knownClusters.get(cluster)?.admin ?? {};
   const isUsual = kubeconfig === join(homedir(), ".kube", "config") && !process.env.KUBECONFIG;
   const file = kubeconfig === null || isUsual ? "" : ` --kubeconfig ${shellWord(kubeconfig)}`;
   return `${program}${file} --${program === "helm" ? "kube-" : ""}context ${shellWord(context)}`;
 }
+
+/** Works whether or not the Secret exists. A client-side apply would copy the secrets into an annotation. */
+export const applySecret = (kubectl: string, name: string, from: string): string =>
+  `${kubectl} create secret generic ${name} ${from} --dry-run=client -o yaml | ${kubectl} apply --server-side --force-conflicts -f -`;

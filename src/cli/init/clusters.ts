@@ -1,43 +1,36 @@
 // Adds a cluster from a kubeconfig context, with the tools that it has.
-import { readVersion } from "../../app/version.ts";
 import { at, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
-import { redact } from "../../core/secrets/secrets.ts";
-import { errorMessage } from "../../core/text/error-message.ts";
-import { systemClock } from "../../core/time/system-clock.ts";
-import type { ContextPlugin, KubeContext } from "../../integrations/kubernetes/contexts.ts";
-import { type Survey, surveyCluster } from "../../integrations/kubernetes/survey.ts";
+import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
 import type { BotAccount } from "../../kubernetes/rbac.ts";
 import { constrainsImpersonation } from "../../kubernetes/server-version.ts";
 import { UsageError } from "../args.ts";
+import { envFileName } from "../env-file.ts";
 import { checkHttpUrl } from "./answers.ts";
-import { adminContextFor, contextsIn, knownAs, onlyFileOf, shortName, warnOfExpiry } from "./contexts.ts";
+import { adminPlaceholder } from "./cluster-setup.ts";
+import { onlyFileOf, shortName } from "./contexts.ts";
+import { ownContextHint, warnOfEnd } from "./credential-end.ts";
 import type { Draft } from "./draft.ts";
-import { execKey, execOf } from "./exec-key.ts";
+import { execKey } from "./exec-key.ts";
+import { warnOfPlaceholder } from "./known-clusters.ts";
+import { askNamespace, avoidOtherBots } from "./other-bots.ts";
+import { type Picked, pickContext } from "./pick-context.ts";
 import { reachFromPod } from "./pod-access.ts";
 import { type Approvals, addClusterRules } from "./policies.ts";
 import type { Questions } from "./questions.ts";
+import type { Run } from "./run.ts";
+import { askStorageClass } from "./storage.ts";
 import { type Tool, toolsIn } from "./tools.ts";
 
-interface Options {
-  /** Null for KUBECONFIG or ~/.kube/config. */
-  readonly kubeconfig: string | null;
-  /** Undefined leaves the rules alone. */
-  readonly approvals: Approvals | undefined;
-}
-
-export async function addCluster(
-  questions: Questions,
-  draft: Draft,
-  { kubeconfig, approvals }: Options,
-): Promise<void> {
+/** Without `approvals`, the rules are left alone. */
+export async function addCluster(run: Run, approvals: Approvals | undefined): Promise<void> {
+  const { questions, draft, kubeconfig } = run;
   const { config, values } = draft;
   const others = listAt(config.json, "clusters");
   const isHome = values !== null && others.length === 0;
-  const picked = await pickContext(questions, draft, { kubeconfig, isHome });
+  const picked = await pickContext(run);
   if (picked === null) return;
-  const { context, survey, plugin } = picked;
-  const isBots = !isHome && (values === null || context.signIn.kind !== "cloud");
-  if (isBots) warnOfExpiry(questions, context, kubeconfig);
+  const { context, survey } = picked;
+  if (picked.isBots) warnOfEnd(run, context);
   const name = await questions.text({
     flag: "name",
     message: "What do people call this cluster in Slack?",
@@ -59,23 +52,17 @@ export async function addCluster(
     "production",
   );
   const { access, bot } = isHome
-    ? { access: { inCluster: true }, bot: chartAccount }
+    ? await runInCluster(run, survey)
     : values === null
-      ? reachFromMachine(questions, { context, survey, plugin, kubeconfig })
-      : await reachFromPod(questions, draft, { context, survey, name, kubeconfig });
+      ? reachFromMachine(run, picked)
+      : await reachFromPod(questions, draft, { ...picked, name, kubeconfig });
   // With one cluster, commands that name none meant that one.
   if (others.length === 1 && at(others[0], "default") === undefined) config.set(["clusters", 0, "default"], true);
   const impersonation = others.map((one) => at(one, "impersonation")).find((one) => one !== undefined);
   config.add(["clusters"], { name, environment, ...access, ...(impersonation !== undefined && { impersonation }) });
   if (Object.keys(access).length > 1) config.unfold(["clusters", others.length]);
-  const constrained = constrainsImpersonation(survey.version) === true;
-  draft.addedClusters.set(name, {
-    context: isBots && !survey.isAdmin ? adminContextFor(context, kubeconfig) : context.name,
-    kubeconfig: onlyFileOf(context, kubeconfig),
-    server: context.server,
-    bot,
-    constrained,
-  });
+  remember(run, picked, { name, bot });
+  await avoidOtherBots(run);
 
   const tools = await askTools(questions, survey, isHome);
   for (const tool of tools) if (tool.urls !== undefined) await addSystem(questions, draft, { tool, name, isHome });
@@ -83,83 +70,41 @@ export async function addCluster(
   else questions.warn(`The rules of ${config.file} are your own, so none was added. Check what they allow in ${name}.`);
 }
 
-const ownContextHint = "To give the bot a context of its own, see docs/operate/cluster-credentials.md.";
-
-const chartAccount: BotAccount = { kind: "ServiceAccount", namespace: "countersign", name: "countersign" };
+function remember(
+  run: Run,
+  { context, survey, admin }: Picked,
+  { name, bot }: { name: string; bot: BotAccount },
+): void {
+  const { fingerprint } = admin?.survey ?? survey;
+  const contexts = [context.name, ...(admin === null ? [] : [admin.context])];
+  run.draft.knownClusters.set(name, { fingerprint, route: context.route, admin, contexts });
+  run.draft.addedClusters.set(name, {
+    context: admin?.context ?? adminPlaceholder,
+    kubeconfig: admin?.kubeconfig ?? null,
+    server: context.server,
+    ...(fingerprint.uid !== null && { uid: fingerprint.uid }),
+    bot,
+    constrained: constrainsImpersonation(survey.version) === true,
+  });
+  if (admin === null) warnOfPlaceholder(run, name);
+}
 
 interface Reached {
-  readonly context: KubeContext;
-  readonly survey: Survey;
-  /** The program that signed in, if one ran. */
-  readonly plugin: ContextPlugin | null;
+  readonly access: JsonObject;
+  readonly bot: BotAccount;
 }
 
-/** In a terminal, a context that does not work leads back to the list. Null if the admin picks none. */
-async function pickContext(
-  questions: Questions,
-  draft: Draft,
-  { kubeconfig, isHome }: { readonly kubeconfig: string | null; readonly isHome: boolean },
-): Promise<Reached | null> {
-  const contexts = contextsIn(kubeconfig);
-  if (contexts.length === 0)
-    throw new UsageError("There is no kubeconfig with a context. Get one as for kubectl, or add --kubeconfig FILE.");
-  const message = isHome ? "In which cluster will the bot run?" : "Which cluster should the bot work on?";
-  const isFirst = listAt(draft.config.json, "clusters").length === 0;
-  const unknown = contexts.filter((one) => !questions.isInteractive || knownAs(draft, one) === null);
-  const choices = [
-    ...unknown.map(({ name, server }) => ({ value: name, label: name, hint: server })),
-    ...(isFirst || !questions.isInteractive ? [] : [{ value: "", label: "None of these" }]),
-  ];
-  for (;;) {
-    const picked = await questions.select(
-      { flag: "context", message },
-      choices,
-      isFirst ? contexts.find((one) => one.isCurrent)?.name : undefined,
+async function runInCluster(run: Run, survey: Survey): Promise<Reached> {
+  const namespace = await askNamespace(run, survey);
+  await askStorageClass(run, survey);
+  return { access: { inCluster: true }, bot: { kind: "ServiceAccount", namespace, name: "countersign" } };
+}
+
+function reachFromMachine({ questions, kubeconfig }: Run, { context, survey, plugin }: Picked): Reached {
+  if (plugin !== null && plugin.variables.length > 0)
+    questions.warn(
+      `The context's plugin needs ${plugin.variables.join(", ")}. Set each wherever the bot starts, or add it to ${envFileName}.`,
     );
-    const context = contexts.find(({ name }) => name === picked);
-    if (context === undefined) return null;
-    try {
-      const known = knownAs(draft, context);
-      // A second name with another environment would get round the first one's approvals.
-      if (known !== null) throw new Error(`it leads to the cluster ${known}, which is configured already`);
-      const reached = await reach(context, kubeconfig, draft.values === null);
-      if (draft.values !== null && !isHome && context.signIn.kind !== "cloud" && reached.survey.isAdmin)
-        throw new Error(`it holds an admin's credentials, which would be copied to the pod. ${ownContextHint}`);
-      return reached;
-    } catch (error) {
-      const problem = `The context ${picked} can't be used: ${redact(errorMessage(error))}`;
-      if (!questions.isInteractive) throw new Error(problem, { cause: error });
-      questions.warn(problem);
-    }
-  }
-}
-
-/** A cloud's CLI may hold a person's login that the built-in sign-in can't use, so both are tried. */
-async function reach(context: KubeContext, file: string | null, prefersBuiltIn: boolean): Promise<Reached> {
-  const { signIn } = context;
-  const withPlugin = async (plugin: ContextPlugin | null): Promise<Reached> => {
-    const access = {
-      kind: "kubeconfig",
-      file,
-      context: context.name,
-      ...(plugin && { exec: execOf(plugin) }),
-    } as const;
-    return {
-      context,
-      plugin,
-      survey: await surveyCluster(context.name, access, { clock: systemClock, version: readVersion() }),
-    };
-  };
-  if (signIn.kind === "unsupported") throw new Error(signIn.why);
-  if (signIn.kind !== "cloud") return withPlugin(signIn.kind === "exec" ? signIn : null);
-  if (signIn.plugin.command === null) return withPlugin(null);
-  return prefersBuiltIn ? withPlugin(null).catch(() => withPlugin(signIn.plugin)) : withPlugin(signIn.plugin);
-}
-
-function reachFromMachine(
-  questions: Questions,
-  { context, survey, plugin, kubeconfig }: Reached & { readonly kubeconfig: string | null },
-): { readonly access: JsonObject; readonly bot: BotAccount } {
   if (survey.isAdmin)
     questions.warn(
       `This context is an admin's (${survey.user}), and so would be the bot. That is enough to try it, but doctor fails it.\nFor real use, run the bot in the cluster. ${ownContextHint}`,

@@ -1,13 +1,13 @@
-// Answers `init`'s questions about kubeconfig contexts, without calling a cluster.
-import { existsSync } from "node:fs";
+// Lists the contexts of a kubeconfig, and asks a cluster through one.
 import { delimiter } from "node:path";
-import { type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
-import { tryJson } from "../../core/json/read-json.ts";
+import { readVersion } from "../../app/version.ts";
+import { systemClock } from "../../core/time/system-clock.ts";
+import { CredentialError } from "../../integrations/cloud/index.ts";
 import { type KubeContext, listContexts } from "../../integrations/kubernetes/contexts.ts";
-import { loadKubeconfig } from "../../integrations/kubernetes/kubeconfig.ts";
-import { setupOf } from "./cluster-setup.ts";
-import type { Draft } from "./draft.ts";
-import type { Questions } from "./questions.ts";
+import type { ShellLogin } from "../../integrations/kubernetes/credentials/sign-in.ts";
+import { type Survey, surveyCluster } from "../../integrations/kubernetes/survey/survey.ts";
+import type { Visit } from "../../integrations/kubernetes/survey/visit.ts";
+import type { Run } from "./run.ts";
 
 export function contextsIn(kubeconfig: string | null): readonly KubeContext[] {
   try {
@@ -36,32 +36,22 @@ export function onlyFileOf({ file }: KubeContext, given: string | null): string 
   return given === null && (process.env.KUBECONFIG ?? "").includes(delimiter) ? null : file;
 }
 
-/** The name of the configured cluster that has the context's server, or null. */
-export function knownAs(draft: Draft, { server }: KubeContext): string | null {
-  const same = listAt(draft.config.json, "clusters").find((one) => serverOf(draft, one) === server);
-  return same === undefined ? null : textAt(same, "name");
+export function visitOf({ name }: KubeContext, login: ShellLogin | null, file: string | null): Visit {
+  const access = { kind: "kubeconfig", file, context: name } as const;
+  return { name, access, login, clock: systemClock, version: readVersion() };
 }
 
-function serverOf(draft: Draft, cluster: Json): string | undefined {
-  const saved = setupOf(draft, textAt(cluster, "name"))?.server;
-  const [file, context] = [textAt(cluster, "kubeconfig"), textAt(cluster, "context")];
-  if (saved || !existsSync(file)) return saved;
-  return listContexts(file).find((one) => (context === "" ? one.isCurrent : one.name === context))?.server;
+/** Only for a context of the admin's own kubeconfig: it runs whichever plugin that names. */
+export async function surveyAsKubectl({ questions, kubeconfig, shell }: Run, context: KubeContext): Promise<Survey> {
+  try {
+    return await surveyCluster(visitOf(context, { env: shell.env, hasTerminal: questions.isInteractive }, kubeconfig));
+  } catch (cause) {
+    if (!(cause instanceof CredentialError) || shell.hidden.length === 0) throw cause;
+    const hidden = `It got all variables of your shell except the bot's own: ${shell.hidden.toSorted().join(", ")}.`;
+    throw new Error(`${cause.message}. ${hidden}`, { cause });
+  }
 }
 
-/** The bot's own context can't apply its RBAC. Another one for the same server is likely the admin's. */
-export function adminContextFor({ name, server }: KubeContext, kubeconfig: string | null): string {
-  const others = listContexts(kubeconfig).filter((one) => one.server === server && one.name !== name);
-  return (others.find(({ isCurrent }) => isCurrent) ?? others[0])?.name ?? "ADMIN_CONTEXT";
-}
-
-/** `kubectl create token` gives one that ends after an hour. */
-export function warnOfExpiry(questions: Questions, { name }: KubeContext, kubeconfig: string | null): void {
-  const loaded = loadKubeconfig({ kind: "kubeconfig", file: kubeconfig, context: name });
-  const [, claims = ""] = (loaded.getCurrentUser()?.token ?? "").split(".");
-  const seconds = numberAt(tryJson(Buffer.from(claims, "base64url").toString()), 0, "exp");
-  if (seconds > 0)
-    questions.warn(
-      `The token of this context ends at ${new Date(seconds * 1000).toJSON()}. The bot then loses the cluster.`,
-    );
-}
+/** With the credentials of the kubeconfig, or the built-in sign-in for a cloud. */
+export const surveyWithoutPlugin = (context: KubeContext, file: string | null): Promise<Survey> =>
+  surveyCluster(visitOf(context, null, file));

@@ -4,7 +4,10 @@ import { basename, dirname, join } from "node:path";
 import { type Document, isAlias, isCollection, isMap, isSeq, parseDocument, type YAMLMap } from "yaml";
 import { readLimited } from "../../core/files/read-limited.ts";
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
+import type { Installation } from "../../core/kube/installation.ts";
 import { textOrThrow } from "../../core/text/decode-text.ts";
+import type { Fingerprint } from "../../integrations/kubernetes/survey/fingerprint.ts";
+import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
 import type { BotAccount } from "../../kubernetes/rbac.ts";
 import { UsageError } from "../args.ts";
 
@@ -94,9 +97,27 @@ export interface ClusterSetup {
   readonly context: string;
   readonly kubeconfig: string | null;
   readonly server: string;
+  /** That of the namespace kube-system; absent if no context could read it. */
+  readonly uid?: string;
   readonly bot: BotAccount;
   /** Whether the cluster has constrained impersonation. */
   readonly constrained: boolean;
+}
+
+/** A context that answered in this run, and to which commands for its cluster may go. */
+export interface Admin {
+  readonly context: string;
+  readonly kubeconfig: string | null;
+  readonly survey: Survey;
+}
+
+/** What this run found out about a configured cluster. Null stands for unknown. */
+export interface KnownCluster {
+  readonly fingerprint: Fingerprint | null;
+  readonly route: string | null;
+  readonly admin: Admin | null;
+  /** Those that lead to it. */
+  readonly contexts: readonly string[];
 }
 
 export interface Draft {
@@ -111,6 +132,10 @@ export interface Draft {
   /** Texts by path. */
   readonly otherFiles: Map<string, string>;
   readonly addedClusters: Map<string, ClusterSetup>;
+  readonly knownClusters: Map<string, KnownCluster>;
+  buildsImage: boolean;
+  /** Only secrets are replaced. */
+  isRotation: boolean;
   /** The new RBAC then takes rights away that the bot needs until the change is approved. */
   addsSignIn: boolean;
   /** What the admin must do elsewhere, besides installing. */
@@ -122,6 +147,18 @@ export const beside = ({ config }: Pick<Draft, "config">, name: string): string 
 
 export const casesFileOf = (configFile: string): string =>
   join(dirname(configFile), `${basename(configFile).replace(/\.ya?ml$/i, "")}.test.yaml`);
+
+export const installationOf = ({ config }: Draft): Installation => textAt(config.json, "installation") || undefined;
+
+/** The secrets whose value in the environment replaces that in countersign.env. */
+export const rotatedVariables: readonly string[] = [
+  "SLACK_BOT_TOKEN",
+  "SLACK_APP_TOKEN",
+  "SLACK_SIGNING_SECRET",
+  "SLACK_CLIENT_SECRET",
+  "OIDC_CLIENT_SECRET",
+  "ALERT_WEBHOOK_TOKEN",
+];
 
 /** The Kubernetes Secret that is made from countersign.env. */
 export const secretName = "countersign";

@@ -10,15 +10,22 @@ const hasSecret = (text: string): boolean => redact(text) !== text;
 /** No name tells that a value is a secret, so only these are taken for harmless. */
 const harmless = /(^|_)(REGION|PROFILE|URL|PROXY|HOST|SERVER|CLUSTER|PATH|HOME|DIR|FILE|CONFIG|NAME|ENDPOINTS?)$/i;
 
-/** Any other variable is only named, and keeps its value in the kubeconfig. */
-export function execOf({ command, args, env }: ContextPlugin): ExecConfig {
+export const isHarmlessName = (name: string): boolean => harmless.test(name);
+
+export interface BotPlugin extends ContextPlugin {
+  /** Those that it needs from the environment. */
+  readonly variables: readonly string[];
+}
+
+/** Any other variable is only named, and keeps its value in the kubeconfig or the environment. */
+function execOf({ command, args, env, variables }: BotPlugin): ExecConfig {
   if (command === null) throw new Error("the program that it signs in with is not installed");
   const passEnv = Object.keys(env).filter((name) => !harmless.test(name) || hasSecret(`${name}=${env[name]}`));
   const plain = Object.entries(env).filter(([name]) => !passEnv.includes(name));
-  return { command, args, env: Object.fromEntries(plain), passEnv };
+  return { command, args, env: Object.fromEntries(plain), passEnv: [...passEnv, ...variables] };
 }
 
-export function execKey(plugin: ContextPlugin): JsonObject {
+export function execKey(plugin: BotPlugin): JsonObject {
   const { command, args, env, passEnv } = execOf(plugin);
   if (hasSecret(args.join(" ")) || args.slice(0, -1).includes("-p"))
     throw new UsageError(

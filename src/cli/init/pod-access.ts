@@ -1,16 +1,14 @@
 // Lets a bot in a pod reach a further cluster: a kubeconfig for the pod, and the pod's cloud identity.
-import { dirname, resolve } from "node:path";
-import { readLimited } from "../../core/files/read-limited.ts";
-import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeContext } from "../../integrations/kubernetes/contexts.ts";
-import { type Entry, loadKubeconfig } from "../../integrations/kubernetes/kubeconfig.ts";
-import type { Survey } from "../../integrations/kubernetes/survey.ts";
+import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
 import type { BotAccount } from "../../kubernetes/rbac.ts";
 import { exactYaml } from "../../kubernetes/yaml-text.ts";
 import { UsageError } from "../args.ts";
 import { checkLine } from "./answers.ts";
 import { beside, type Draft, YamlFile } from "./draft.ts";
-import { execKey } from "./exec-key.ts";
+import { type BotPlugin, execKey } from "./exec-key.ts";
+import { entriesOf, withFilesInline } from "./kubeconfig-entries.ts";
 import type { Questions } from "./questions.ts";
 
 export const podKubeconfigName = "countersign.kubeconfig";
@@ -38,6 +36,7 @@ const clouds = {
 interface Further {
   readonly context: KubeContext;
   readonly survey: Survey;
+  readonly plugin: BotPlugin | null;
   readonly name: string;
   readonly kubeconfig: string | null;
 }
@@ -47,11 +46,15 @@ export async function reachFromPod(
   draft: Draft,
   further: Further,
 ): Promise<{ readonly access: JsonObject; readonly bot: BotAccount }> {
-  const { context, survey, name } = further;
+  const { context, survey, plugin, name } = further;
   const { signIn } = context;
   if (signIn.kind !== "cloud") questions.warn(`The credentials of ${survey.user} are copied to ${podKubeconfigName}.`);
   if (signIn.kind === "exec")
     draft.manualSteps.push(`The pod needs the program ${signIn.command}. Add it to the image, or mount it there.`);
+  if (plugin !== null && plugin.variables.length > 0)
+    draft.manualSteps.push(
+      `That program needs ${plugin.variables.join(", ")}. Give each a value for the pod, under env or secrets in ${draft.values?.file}.`,
+    );
   const user =
     signIn.kind === "cloud"
       ? await askCloudIdentity(questions, draft, signIn.cloud)
@@ -61,7 +64,7 @@ export async function reachFromPod(
   allowPortOf(context.server, draft);
   draft.values?.addNamed(["files"], { name: "kubeconfig", secret: podKubeconfigSecret });
   return {
-    access: { kubeconfig: pathInPod, context: name, ...(signIn.kind === "exec" && { exec: execKey(signIn) }) },
+    access: { kubeconfig: pathInPod, context: name, ...(plugin && { exec: execKey(plugin) }) },
     bot: { kind: "User", name: user },
   };
 }
@@ -105,10 +108,8 @@ async function askCloudIdentity(
 }
 
 function copyContext(draft: Draft, { context, name, kubeconfig }: Further): void {
-  const loaded = loadKubeconfig({ kind: "kubeconfig", file: kubeconfig, context: context.name });
-  const named = loaded.entry("context", context.name)?.written;
-  const cluster = withFilesInline(loaded.entry("cluster", textAt(named, "cluster")));
-  const user = withFilesInline(loaded.entry("user", textAt(named, "user")));
+  const entries = entriesOf(context, kubeconfig);
+  const [cluster, user] = [withFilesInline(entries.cluster), withFilesInline(entries.user)];
   const file = beside(draft, podKubeconfigName);
   const copy = draft.podKubeconfig ?? new YamlFile(file, exactYaml({ apiVersion: "v1", kind: "Config" }));
   draft.podKubeconfig = copy;
@@ -123,18 +124,6 @@ function copyContext(draft: Draft, { context, name, kubeconfig }: Further): void
   copy.add(["clusters"], { name, cluster });
   copy.add(["users"], { name, user: forPod(user, context) });
   copy.add(["contexts"], { name, context: { cluster: name, user: name } });
-}
-
-/** The pod has none of this machine's files. */
-function withFilesInline(entry: Entry | null): JsonObject {
-  const keys = Object.entries(entry?.written ?? {}).map(([key, value]): [string, Json] => {
-    const read = (): Buffer => readLimited(resolve(dirname(entry?.file ?? ""), textAt(value)));
-    if (key === "tokenFile") return ["token", read().toString().trim()];
-    return /^(certificate-authority|client-certificate|client-key)$/.test(key)
-      ? [`${key}-data`, read().toString("base64")]
-      : [key, value];
-  });
-  return Object.fromEntries(keys);
 }
 
 /** A cloud's plugin keeps what names the cluster, and loses the admin's profile and keys. */

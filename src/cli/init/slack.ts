@@ -80,7 +80,11 @@ export async function openWorkspace(
   };
 }
 
-async function askToken(questions: Questions, variable: keyof typeof tokens, env: NodeJS.ProcessEnv): Promise<string> {
+export async function askToken(
+  questions: Questions,
+  variable: keyof typeof tokens,
+  env: NodeJS.ProcessEnv,
+): Promise<string> {
   const { prefix, method, message } = tokens[variable];
   for (let token = given(env[variable]); ; token = null) {
     token ??= await questions.secret(variable, message);

@@ -1,35 +1,41 @@
 // Lists what the admin does after `init`, as commands to copy.
 import { existsSync } from "node:fs";
-import { relative } from "node:path";
-import { packageFile, readVersion } from "../../app/version.ts";
 import type { Config } from "../../core/config/config.ts";
 import { textAt } from "../../core/json/json.ts";
 import { envFileName } from "../env-file.ts";
 import { shellWord } from "../output.ts";
-import { commandFor, rbacFileOf } from "./cluster-setup.ts";
+import { applySecret, commandFor, homeOf, namespaceOf, rbacFileOf } from "./cluster-setup.ts";
 import { beside, type Draft, secretName } from "./draft.ts";
+import { type Build, chartOf, imageSteps } from "./image.ts";
 import { podKubeconfigName, podKubeconfigSecret } from "./pod-access.ts";
+import { storageSteps } from "./storage.ts";
 
 export interface Written {
   readonly draft: Draft;
   readonly config: Config;
   readonly changed: readonly string[];
+  readonly build: Build;
 }
 
 /** After a first run everything is applied, also a file that was there before. */
 const isDue = ({ draft, changed }: Written, file: string): boolean =>
   draft.config.isNew ? existsSync(file) : changed.includes(file);
 
-const homeOf = ({ clusters }: Config): string =>
-  clusters.find(({ access }) => access.kind === "in-cluster")?.name ?? "";
+function changesOnlySecrets({ draft, changed, build }: Written): boolean {
+  const mayUpgrade = draft.values !== null && build.release !== null;
+  return draft.isRotation || (!draft.config.isNew && !mayUpgrade && changed.join() === beside(draft, envFileName));
+}
 
-/** The chart installs the RBAC of the cluster that the bot runs in: with the configuration, unless it must wait for the approval. */
+/**
+ * The chart installs the RBAC of the cluster that the bot runs in: with the configuration, unless it must wait for the
+ * approval. After a `kubectl apply` of it, Helm's next upgrade would fail with a conflict.
+ */
 export function rbacSteps(written: Written): readonly string[] {
   const { draft, config } = written;
   const commands = config.clusters.flatMap(({ name }) => {
     const file = rbacFileOf(draft, name);
     if (!isDue(written, file)) return [];
-    if (name !== homeOf(config)) return [`${commandFor("kubectl", draft, name)} apply -f ${shellWord(file)}`];
+    if (name !== homeOf(draft)) return [`${commandFor("kubectl", draft, name)} apply -f ${shellWord(file)}`];
     return draft.addsSignIn ? [helmCommand(written, true)] : [];
   });
   const says = "Read the summary at the top of the RBAC, and apply it as the cluster's admin";
@@ -39,66 +45,58 @@ export function rbacSteps(written: Written): readonly string[] {
 
 export function startSteps(written: Written, env: NodeJS.ProcessEnv): readonly string[] {
   const { config, values } = written.draft;
-  if (values !== null) return chartSteps(written, textAt(values.json, "image", "repository"));
+  if (values !== null) return chartSteps(written);
   return [step(`${config.isNew ? "Start" : "Restart"} the bot:`, [ownCommand("start", config.file, env)])];
 }
 
-export function firstCommand({ draft, config }: Written): string {
-  return draft.config.isNew
-    ? `In Slack, type: ${config.command} status`
-    : `The change needs approval. In Slack, type: ${config.command} policy apply because …`;
+export function firstCommand(written: Written): string {
+  const { draft, config, changed } = written;
+  if (draft.config.isNew || changesOnlySecrets(written)) return `In Slack, type: ${config.command} status`;
+  const what = changed.includes(draft.config.file) ? "The change" : "If you changed the configuration, that";
+  return `${what} needs approval. In Slack, type: ${config.command} policy apply because …`;
 }
 
 /** Without RBAC, an upgrade keeps the release's own. */
-function helmCommand({ draft, config }: Written, hasRbac: boolean): string {
-  const rbac = rbacFileOf(draft, homeOf(config));
+function helmCommand({ draft, build }: Written, hasRbac: boolean): string {
+  const rbac = rbacFileOf(draft, homeOf(draft));
   const action = draft.config.isNew ? "install --create-namespace" : "upgrade --reset-then-reuse-values";
   return [
-    `${commandFor("helm", draft, homeOf(config))} ${action} -n countersign countersign ${pathTo("deploy/helm/countersign")}`,
+    `${commandFor("helm", draft, homeOf(draft))} ${action} -n ${shellWord(namespaceOf(draft))} countersign ${chartOf(build)}`,
     `-f ${shellWord(draft.values?.file ?? "")} --set-file config=${shellWord(draft.config.file)}`,
     ...(hasRbac && existsSync(rbac) ? [`--set-file rbac.objects=${shellWord(rbac)}`] : []),
   ].join(" ");
 }
 
-function chartSteps(written: Written, repository: string): readonly string[] {
-  const { draft, config } = written;
-  const kubectl = `${commandFor("kubectl", draft, homeOf(config))} -n countersign`;
-  const secret = (name: string, file: string, from: string): readonly string[] => {
-    if (!isDue(written, beside(draft, file))) return [];
-    const create = `${kubectl} create secret generic ${name} ${from}=${shellWord(beside(draft, file))}`;
-    // A client-side apply would copy the secrets into an annotation.
-    const replace = `${create} --dry-run=client -o yaml | ${kubectl} apply --server-side --force-conflicts -f -`;
-    return [draft.config.isNew ? create : replace];
+function chartSteps(written: Written): readonly string[] {
+  const { draft, build, changed } = written;
+  const kubectl = `${commandFor("kubectl", draft, homeOf(draft))} -n ${shellWord(namespaceOf(draft))}`;
+  const secret = (name: string, fileName: string, from: string): readonly string[] => {
+    const file = beside(draft, fileName);
+    const isReplaced = draft.isRotation ? existsSync(file) : isDue(written, file);
+    return isReplaced ? [applySecret(kubectl, name, `${from}=${shellWord(file)}`)] : [];
   };
   const secrets = [
     ...secret(secretName, envFileName, "--from-env-file"),
     ...secret(podKubeconfigSecret, podKubeconfigName, "--from-file"),
   ];
+  // A pod reads its variables once. Helm replaces it for a new configuration, but not for a new Secret.
+  const isRestarted = secrets.length > 0 && !changed.includes(draft.config.file);
+  const restart = isRestarted ? [`${kubectl} rollout restart deployment/countersign`] : [];
+  if (changesOnlySecrets(written)) return [step("Replace the Secret, and restart the bot:", [...secrets, ...restart])];
   const helm = helmCommand(written, !draft.addsSignIn);
-  if (!draft.config.isNew) return [step("Update the bot:", [...secrets, helm])];
-  const image = `${repository}:${readVersion()}`;
-  const isCheckout = existsSync(packageFile("src"));
-  const root = isCheckout ? pathTo("") : "CHECKOUT";
-  const build = `docker build -f ${root}/deploy/Dockerfile -t ${image} ${root} && docker push ${image}`;
-  return [
-    step(`Build and push the image${isCheckout ? "" : ", from a checkout of Countersign"}:`, [build]),
-    step(`Read the summary at the top of ${rbacFileOf(draft, homeOf(config))}, and install the bot:`, [
-      helm,
-      ...secrets,
-    ]),
-  ];
+  const before = [...storageSteps(draft), ...imageSteps(draft, build)];
+  const isReleased = build.release !== null && textAt(draft.values?.json, "image", "repository") === "";
+  const image = isReleased ? `, with the image ${build.release?.image}` : "";
+  if (!draft.config.isNew) return [...before, step(`Update the bot${image}:`, [...secrets, helm, ...restart])];
+  const says = `Read the summary at the top of ${rbacFileOf(draft, homeOf(draft))}, and install the bot${image}:`;
+  return [...before, step(says, [helm, ...secrets])];
 }
 
 const step = (says: string, commands: readonly string[]): string => [says, ...commands].join("\n  ");
 
-function pathTo(name: string): string {
-  const path = relative("", packageFile(name));
-  return shellWord(path.startsWith("..") ? packageFile(name).replace(/\/$/, "") : `./${path}`.replace(/\/$/, ""));
-}
-
-/** A command of this program, as the admin started `init`. */
+/** A command of this program, as the admin started `init`. In the wrong folder, a plain npx would fetch a stranger's package. */
 export function ownCommand(command: string, configFile: string, env: NodeJS.ProcessEnv): string {
-  const byNpm = env.npm_command === "exec" ? "npx countersign" : "countersign";
+  const byNpm = env.npm_command === "exec" ? "npx --no-install countersign" : "countersign";
   const program = env.npm_lifecycle_event === "countersign" ? "npm run -s countersign --" : byNpm;
   return `${program} ${command}${configFile === "countersign.yaml" ? "" : ` --config ${shellWord(configFile)}`}`;
 }

@@ -1,6 +1,6 @@
 // Recognizes the tools in a cluster that the bot can work with, and lists the verbs that each one adds.
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
-import type { Survey } from "../../integrations/kubernetes/survey.ts";
+import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
 
 export interface Tool {
   readonly name: "prometheus" | "alertmanager" | "loki" | "argo-cd" | "flux" | "rollouts" | "helm";

@@ -9,9 +9,9 @@ import type { Clock } from "../../core/ports/clock.ts";
 import { type OwnSecrets, unlessOwn, usualOwnSecrets } from "../../core/secrets/own-secrets.ts";
 import { CredentialError } from "../cloud/index.ts";
 import { mustPassNoOwnSecret } from "./credentials/approved-plugin.ts";
-import { signInFor } from "./credentials/sign-in.ts";
+import { type ShellLogin, type SignIn, type SignInOptions, signInAsKubectl, signInFor } from "./credentials/sign-in.ts";
 import { Dispatchers, type Tls } from "./dispatchers.ts";
-import { loadKubeconfig } from "./kubeconfig.ts";
+import { type Kubeconfig, loadKubeconfig } from "./kubeconfig.ts";
 
 export interface Endpoint {
   readonly server: string;
@@ -54,16 +54,35 @@ export async function connect(
   publicServer?: ClusterConfig["publicServer"],
   own: OwnSecrets = usualOwnSecrets,
 ): Promise<Connection> {
+  const approved = access.kind === "kubeconfig" ? access.exec : undefined;
   const config = loadKubeconfig(access);
+  if (approved !== undefined) mustPassNoOwnSecret(approved, own);
+  return await open(config, { clock, publicServer, own }, (options) => signInFor(config, { ...options, approved }));
+}
+
+/** Runs whichever plugin the kubeconfig names. So it is only for `init`, with the kubeconfig of the person who started it. */
+export async function connectAsKubectl(
+  access: ClusterConfig["access"],
+  clock: Clock,
+  login: ShellLogin,
+): Promise<Connection> {
+  const config = loadKubeconfig(access);
+  const by = { clock, publicServer: undefined, own: usualOwnSecrets };
+  return await open(config, by, (options) => signInAsKubectl(config, login, options));
+}
+
+async function open(
+  config: Kubeconfig,
+  { clock, publicServer, own }: { clock: Clock; publicServer: ClusterConfig["publicServer"]; own: OwnSecrets },
+  signInBy: (options: SignInOptions) => SignIn | null,
+): Promise<Connection> {
   const cluster = config.getCurrentCluster();
   if (cluster === null) throw new Error(`${config.title} has no cluster for context ${config.getCurrentContext()}`);
   const url = URL.parse(cluster.server);
   if (url === null) throw new Error(`the server of cluster ${cluster.name} in ${config.title} is not a URL`);
   refuseForeignHttp(url);
   const closing = new AbortController();
-  const approved = access.kind === "kubeconfig" ? access.exec : undefined;
-  if (approved !== undefined) mustPassNoOwnSecret(approved, own);
-  const signIn = signInFor(config, { approved, authority: authorityOf(cluster), clock, closed: closing.signal });
+  const signIn = signInBy({ authority: authorityOf(cluster), clock, closed: closing.signal });
   const fixed = withoutPlugin(config, cluster, url.protocol === "http:");
   const endpoint = endpointOf(cluster, publicServer);
   // People get the authority in their kubeconfigs.

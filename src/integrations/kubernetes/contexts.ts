@@ -19,6 +19,8 @@ export interface KubeContext {
   readonly name: string;
   /** "" if its cluster is missing. */
   readonly server: string;
+  /** The server with its proxy and TLS name. Two contexts with one route may still reach two clusters. */
+  readonly route: string;
   readonly isCurrent: boolean;
   /** Absolute. */
   readonly file: string;
@@ -31,10 +33,11 @@ export function listContexts(file: string | null): readonly KubeContext[] {
   return config.contexts.flatMap(({ name, cluster, user }) => {
     const entry = config.entry("context", name);
     if (entry === null) return [];
-    const server = config.getCluster(cluster)?.server ?? "";
+    const { server = "", proxyUrl = "", tlsServerName = "" } = config.getCluster(cluster) ?? {};
+    const route = JSON.stringify([server.replace(/\/+$/, ""), proxyUrl, tlsServerName]);
     const signIn: ContextSignIn =
       server === "" ? { kind: "unsupported", why: `its cluster ${cluster} is missing` } : signInOf(config, user);
-    return [{ name, server, isCurrent: name === config.contextOfKubectl, file: entry.file, signIn }];
+    return [{ name, server, route, isCurrent: name === config.contextOfKubectl, file: entry.file, signIn }];
   });
 }
 
@@ -45,7 +48,8 @@ function signInOf(config: Kubeconfig, user: string): ContextSignIn {
     const plugin = { command: named.command, args: named.args, env: named.env };
     const cloud = cloudOf(named);
     if (cloud !== null) return { kind: "cloud", cloud, plugin };
-    const why = checkRunnable(named);
+    // A person has a terminal, though the bot has none.
+    const why = checkRunnable({ ...named, needsTerminal: false });
     return why === null ? { kind: "exec", ...plugin } : { kind: "unsupported", why };
   } catch (error) {
     return { kind: "unsupported", why: errorMessage(error) };

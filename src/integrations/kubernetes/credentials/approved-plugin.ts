@@ -72,6 +72,10 @@ const inherited =
   /^(PATH|HOME|USER|LOGNAME|TMPDIR|TZ|LANG|LC_ALL|XDG_(CONFIG|CACHE|DATA)_HOME|SSL_CERT_(FILE|DIR)|NO_PROXY|no_proxy)$/;
 const proxy = /^(HTTPS?_PROXY|https?_proxy)$/;
 
+/** Whether the bot's plugins get this variable without `passEnv`. A proxy's password is one of the bot's secrets. */
+export const isInherited = (name: string, value: string): boolean =>
+  inherited.test(name) || (proxy.test(name) && !value.includes("@"));
+
 /** Throws `OwnSecretError`. */
 export function mustPassNoOwnSecret({ passEnv }: ExecConfig, own: OwnSecrets): void {
   for (const variable of passEnv)
@@ -86,9 +90,6 @@ export function programOf(plugin: NamedPlugin, { command, args, env, passEnv }: 
     if (value === undefined) throw new Error(`${name} of exec.passEnv is set neither there nor in the environment`);
     return [name, value];
   });
-  // A proxy's password is one of the bot's secrets.
-  const own = Object.entries(process.env).filter(
-    ([name, value = ""]) => inherited.test(name) || (proxy.test(name) && !value.includes("@")),
-  );
+  const own = Object.entries(process.env).filter(([name, value = ""]) => isInherited(name, value));
   return { command, args, env: { ...Object.fromEntries([...own, ...passed]), ...env } };
 }

@@ -13,7 +13,11 @@ export interface Credential {
 }
 
 /** The value of KUBERNETES_EXEC_INFO. `cluster` is the kubeconfig's entry, and `authority` its CA in PEM. */
-export function execInfo(plugin: NamedPlugin, cluster: JsonObject, authority: string | null): string {
+export function execInfo(
+  plugin: NamedPlugin,
+  cluster: JsonObject,
+  { authority, interactive }: { readonly authority: string | null; readonly interactive: boolean },
+): string {
   const extension = listAt(cluster, "extensions").find(
     (one) => at(one, "name") === "client.authentication.k8s.io/exec",
   );
@@ -23,7 +27,7 @@ export function execInfo(plugin: NamedPlugin, cluster: JsonObject, authority: st
     ...(authority !== null && { "certificate-authority-data": Buffer.from(authority).toString("base64") }),
     config: at(extension, "extension") ?? null,
   };
-  const spec = { ...(plugin.provideClusterInfo && { cluster: info }), interactive: false };
+  const spec = { ...(plugin.provideClusterInfo && { cluster: info }), interactive };
   return JSON.stringify({ kind: "ExecCredential", apiVersion: plugin.apiVersion, spec });
 }
 

@@ -14,6 +14,8 @@ export interface NamedPlugin {
   readonly env: Readonly<Record<string, string>>;
   readonly apiVersion: string;
   readonly needsTerminal: boolean;
+  /** It may ask questions, if there is a terminal. */
+  readonly mayAsk: boolean;
   readonly provideClusterInfo: boolean;
 }
 
@@ -40,6 +42,7 @@ export function pluginOf(config: Kubeconfig, userName: string): NamedPlugin | nu
     env: Object.fromEntries(env),
     apiVersion: textAt(exec, "apiVersion"),
     needsTerminal: at(exec, "interactiveMode") === "Always",
+    mayAsk: at(exec, "interactiveMode") !== "Never",
     provideClusterInfo: at(exec, "provideClusterInfo") === true,
   };
 }

@@ -1,4 +1,4 @@
-// Runs an exec plugin: without a shell or a terminal, with a deadline, and with a limit on its output.
+// Runs an exec plugin: without a shell, with a deadline, and with a limit on its output.
 import { spawn } from "node:child_process";
 import type { Clock } from "../../../core/ports/clock.ts";
 import { CredentialError } from "../../cloud/index.ts";
@@ -9,21 +9,29 @@ export interface Program {
   readonly args: readonly string[];
   /** The whole environment. */
   readonly env: Readonly<Record<string, string>>;
+  /** A person started it: it may ask them, and has no deadline. Never so for the bot. */
+  readonly hasTerminal?: boolean;
 }
 
 const deadlineMs = 30_000;
 const maxBytes = 2 ** 20;
 
 /** Returns its standard output. Its standard error is never read, since it may hold a credential too. */
-export async function runPlugin({ command, args, env }: Program, clock: Clock, closed: AbortSignal): Promise<string> {
+export async function runPlugin(
+  { command, args, env, hasTerminal = false }: Program,
+  clock: Clock,
+  closed: AbortSignal,
+): Promise<string> {
   if (closed.aborted) throw pluginError(command, "was not run, because the connection is closed");
   const { promise, resolve, reject } = Promise.withResolvers<string>();
-  // It gets a process group of its own, so that the programs that it starts can be killed with it.
-  const child = spawn(command, args, { env, stdio: ["ignore", "pipe", "ignore"], detached: true });
+  const person = hasTerminal ? "inherit" : "ignore";
+  // It gets a process group of its own, so that the programs that it starts can be killed with it. That would cost it the terminal.
+  const child = spawn(command, args, { env, stdio: [person, "pipe", person], detached: !hasTerminal });
   const stop = (why: string): void => {
     reject(pluginError(command, why));
     child.stdout.destroy();
-    killGroup(child.pid);
+    if (hasTerminal) child.kill("SIGKILL");
+    else killGroup(child.pid);
   };
   const onClose = (): void => stop("was stopped, because the connection was closed");
   const chunks: Buffer[] = [];
@@ -41,7 +49,7 @@ export async function runPlugin({ command, args, env }: Program, clock: Clock, c
   });
   const over = new AbortController();
   void clock.wait(deadlineMs, over.signal).then(() => {
-    if (!over.signal.aborted) stop(`did not end within ${deadlineMs / 1000} s`);
+    if (!over.signal.aborted && !hasTerminal) stop(`did not end within ${deadlineMs / 1000} s`);
   });
   closed.addEventListener("abort", onClose);
   process.once("exit", onClose);

@@ -9,7 +9,7 @@ import { builtInFor } from "./cloud-plugins.ts";
 import { type Credential, execInfo, readCredential } from "./exec-credential.ts";
 import { checkRunnable, type NamedPlugin, pluginOf } from "./named-plugin.ts";
 import { NotBuiltIn } from "./plugin-options.ts";
-import { pluginError, runPlugin } from "./run-plugin.ts";
+import { type Program, pluginError, runPlugin } from "./run-plugin.ts";
 
 export interface SignIn {
   /** Completes "The bot signs in by …". */
@@ -19,7 +19,6 @@ export interface SignIn {
 }
 
 export interface SignInOptions {
-  readonly approved: ExecConfig | undefined;
   /** The cluster's CA in PEM. */
   readonly authority: string | null;
   readonly clock: Clock;
@@ -27,7 +26,10 @@ export interface SignInOptions {
 }
 
 /** Null if the kubeconfig has the credentials itself. Throws if they can't be used. Runs nothing and calls nobody. */
-export function signInFor(config: Kubeconfig, options: SignInOptions): SignIn | null {
+export function signInFor(
+  config: Kubeconfig,
+  options: SignInOptions & { readonly approved: ExecConfig | undefined },
+): SignIn | null {
   const context = config.getCurrentContext();
   const where = `context ${context} of ${config.title}`;
   try {
@@ -40,10 +42,27 @@ export function signInFor(config: Kubeconfig, options: SignInOptions): SignIn | 
     const difference = differenceOf(plugin, approved);
     if (difference !== null)
       throw new PluginNotApproved(`the exec plugin of ${where} is not the approved one: ${difference}`, plugin);
-    return byPlugin(plugin, config, { ...options, approved });
+    const why = checkRunnable(plugin);
+    if (why !== null) throw new Error(why);
+    return byPlugin(plugin, config, { ...options, program: programOf(plugin, approved) });
   } catch (error) {
     throw error instanceof PluginNotApproved ? error : new Error(`${where} can't be used: ${errorMessage(error)}`);
   }
+}
+
+/** What a plugin gets from the shell of a person. */
+export type ShellLogin = Required<Pick<Program, "env" | "hasTerminal">>;
+
+/** As `signInFor`, but the plugin needs no approval. The kubeconfig's variables win over the shell's. */
+export function signInAsKubectl(config: Kubeconfig, login: ShellLogin, options: SignInOptions): SignIn | null {
+  const plugin = pluginOf(config, config.getContextObject(config.getCurrentContext())?.user ?? "");
+  if (plugin === null) return null;
+  const { name, command, args, env, needsTerminal } = plugin;
+  if (command === null) throw new Error(`its exec plugin ${name} is not installed`);
+  if (needsTerminal && !login.hasTerminal)
+    throw new Error("its exec plugin has interactiveMode: Always, so it needs a terminal");
+  const program = { command, args, env: { ...login.env, ...env }, hasTerminal: login.hasTerminal };
+  return byPlugin(plugin, config, { ...options, program });
 }
 
 function byCloud(plugin: NamedPlugin, where: string, clock: Clock): SignIn {
@@ -68,13 +87,12 @@ function byCloud(plugin: NamedPlugin, where: string, clock: Clock): SignIn {
 function byPlugin(
   plugin: NamedPlugin,
   config: Kubeconfig,
-  { approved, authority, clock, closed }: SignInOptions & { readonly approved: ExecConfig },
+  { program: given, authority, clock, closed }: SignInOptions & { readonly program: Program },
 ): SignIn {
-  const why = checkRunnable(plugin);
-  if (why !== null) throw new Error(why);
-  const { command, args, env } = programOf(plugin, approved);
+  const { command, env, hasTerminal = false } = given;
   const cluster = config.entry("cluster", config.getCurrentCluster()?.name ?? "")?.written ?? {};
-  const program = { command, args, env: { ...env, KUBERNETES_EXEC_INFO: execInfo(plugin, cluster, authority) } };
+  const info = execInfo(plugin, cluster, { authority, interactive: hasTerminal && plugin.mayAsk });
+  const program = { ...given, env: { ...env, KUBERNETES_EXEC_INFO: info } };
   const credentials = renewing(async () => {
     const read = readCredential(await runPlugin(program, clock, closed), plugin.apiVersion);
     if (typeof read === "string") throw pluginError(command, read);

@@ -1,0 +1,103 @@
+// Decides which image and chart are installed: those of a release, or an image that the admin builds for the nodes.
+import { existsSync } from "node:fs";
+import { relative } from "node:path";
+import { packageFile, type Release, readCommit, readImageTag, readRelease, readVersion } from "../../app/version.ts";
+import { mapAt, textAt } from "../../core/json/json.ts";
+import { UsageError } from "../args.ts";
+import { shellWord } from "../output.ts";
+import { homeSurveyOf } from "./cluster-setup.ts";
+import type { Draft } from "./draft.ts";
+import type { Questions } from "./questions.ts";
+
+/** The program that runs `init`. */
+export interface Build {
+  readonly version: string;
+  readonly commit: string | null;
+  readonly imageTag: string;
+  readonly release: Release | null;
+}
+
+export function readBuild(): Build {
+  return { version: readVersion(), commit: readCommit(), imageTag: readImageTag(), release: readRelease() };
+}
+
+/**
+ * The printed Helm command installs this program's chart and RBAC, so the image must be this program too. A release's chart
+ * names its image itself. A digest or a tag that the admin chose stays.
+ */
+export async function chooseImage(questions: Questions, draft: Draft, build: Build): Promise<void> {
+  const { config, values } = draft;
+  if (values === null) return;
+  const image = (key: string): string => textAt(values.json, "image", key);
+  if (questions.has("image") || (build.release === null && (config.isNew || image("repository") === ""))) {
+    const repository = await questions.text({
+      flag: "image",
+      message: "To which repository will you push its image? Such as registry.example.com/countersign",
+      check: (answer) =>
+        /^[a-z0-9][\w.-]*(:\d+(?=\/))?(\/[a-z0-9][a-z0-9._-]*)*$/.test(answer)
+          ? null
+          : "Write the repository without a tag and without https://.",
+    });
+    draft.buildsImage = config.isNew || repository !== image("repository");
+    values.set(["image", "repository"], repository);
+  }
+  const builtFrom = /^(\d+\.\d+\.\d+)-[0-9a-f]{12}/.exec(image("tag"))?.[1];
+  if (image("repository") === "" || image("digest") !== "" || (image("tag") !== "" && builtFrom === undefined)) {
+    draft.buildsImage = false;
+    return;
+  }
+  if (builtFrom !== undefined && builtFrom.localeCompare(build.version, "en", { numeric: true }) > 0)
+    throw new UsageError(
+      `${values.file} has an image of version ${builtFrom}, and this program is ${build.version}. Run the init of that version.`,
+    );
+  if (image("tag") === build.imageTag) return;
+  values.set(["image", "tag"], build.imageTag);
+  draft.buildsImage = true;
+}
+
+/** As Helm's argument. */
+export function chartOf({ release, version }: Build): string {
+  return release === null ? pathTo("deploy/helm/countersign") : `${shellWord(release.chart)} --version ${version}`;
+}
+
+/** Those that a release has an image for. */
+const usualPlatforms = ["linux/amd64", "linux/arm64"];
+
+/** Of the nodes that the pod may run on. Empty if none was seen. */
+function platformsOf(draft: Draft): readonly string[] {
+  const selector = Object.entries({ ...mapAt(draft.values?.json, "nodeSelector"), "kubernetes.io/os": "linux" });
+  const nodes = (homeSurveyOf(draft)?.nodeLabels ?? []).filter((labels) =>
+    selector.every(([name, value]) => labels[name] === value),
+  );
+  const architectures = nodes.map((labels) => textAt(labels, "kubernetes.io/arch")).filter((one) => /^\w+$/.test(one));
+  return [...new Set(architectures)].toSorted().map((one) => `linux/${one}`);
+}
+
+export function imageSteps(draft: Draft, { commit, imageTag, release }: Build): readonly string[] {
+  const [repository, seen] = [textAt(draft.values?.json, "image", "repository"), platformsOf(draft)];
+  const lacking = seen.filter((one) => !usualPlatforms.includes(one));
+  if (release !== null && repository === "" && lacking.length > 0)
+    return [
+      `The release has no image for the nodes with ${lacking.join(", ")}. Keep the bot off them with nodeSelector in ${draft.values?.file}, or build an image: init --image REPOSITORY.`,
+    ];
+  if (!draft.buildsImage) return [];
+  const platforms = seen.length === 0 ? usualPlatforms : seen;
+  const isCheckout = existsSync(packageFile("src"));
+  const root = isCheckout ? pathTo("") : "CHECKOUT";
+  const image = `${repository}:${imageTag}`;
+  const flags = `--platform ${platforms.join(",")} -f ${root}/deploy/Dockerfile${commit === null ? "" : ` --build-arg COMMIT=${commit}`} -t ${image}`;
+  const from = isCheckout ? "" : `, from a checkout of ${commit === null ? "Countersign" : `the commit ${commit}`}`;
+  const [why, command] =
+    platforms.length === 1
+      ? ["", `docker build ${flags} ${root} && docker push ${image}`]
+      : [
+          `. ${seen.length === 0 ? "No node was seen" : "The nodes differ"}, so it has several platforms; Docker needs the containerd image store for that`,
+          `docker buildx build ${flags} --push ${root}`,
+        ];
+  return [`Build and push the image${from}${why}:\n  ${command}`];
+}
+
+function pathTo(name: string): string {
+  const path = relative("", packageFile(name));
+  return shellWord(path.startsWith("..") ? packageFile(name).replace(/\/$/, "") : `./${path}`.replace(/\/$/, ""));
+}

@@ -1,0 +1,115 @@
+// Knows each cluster by what it answers: which context is its admin's, and whether it is configured already.
+import { at, type Json, textAt } from "../../core/json/json.ts";
+import type { KubeContext } from "../../integrations/kubernetes/contexts.ts";
+import { type Fingerprint, isSameCluster } from "../../integrations/kubernetes/survey/fingerprint.ts";
+import { adminPlaceholder, setupOf } from "./cluster-setup.ts";
+import { contextsIn, onlyFileOf, surveyAsKubectl, surveyWithoutPlugin } from "./contexts.ts";
+import { type Admin, beside, type ClusterSetup, type Draft, type KnownCluster } from "./draft.ts";
+import { otherBotIn } from "./other-bots.ts";
+import { podKubeconfigName } from "./pod-access.ts";
+import type { Run } from "./run.ts";
+
+/** Each may start a login, and one gateway can stand for hundreds of clusters. */
+const maxCandidates = 8;
+
+/** Asks the contexts with the cluster's address, the likeliest first. Null unless an admin's proves to lead there. */
+export async function findAdmin(
+  run: Run,
+  fingerprint: Fingerprint,
+  likely: { readonly server: string; readonly route?: string; readonly name?: string },
+): Promise<Admin | null> {
+  const rank = ({ name, route, isCurrent }: KubeContext): number =>
+    4 * Number(name === likely.name) + 2 * Number(route === likely.route) + Number(isCurrent);
+  const candidates = readableContexts(run.kubeconfig)
+    .filter(({ name, server }) => name === likely.name || server === likely.server)
+    .toSorted((a, b) => rank(b) - rank(a));
+  for (const context of candidates.slice(0, maxCandidates)) {
+    const survey = await surveyAsKubectl(run, context).catch(() => null);
+    if (survey === null || isSameCluster(survey.fingerprint, fingerprint) !== true) continue;
+    if (survey.isAdmin || context.name === likely.name)
+      return { context: context.name, kubeconfig: onlyFileOf(context, run.kubeconfig), survey };
+  }
+  return null;
+}
+
+/**
+ * Why the context can't be a further cluster, or null. A second name with another environment would get round the first
+ * one's approvals.
+ */
+export function checkIsNew({ questions, draft }: Run, context: KubeContext, fingerprint: Fingerprint): string | null {
+  const answers = [...draft.knownClusters].map(([name, known]) => ({
+    name,
+    isSame: known.fingerprint && isSameCluster(known.fingerprint, fingerprint),
+    hasRoute: known.route === null ? setupOf(draft, name)?.server === context.server : known.route === context.route,
+  }));
+  const same = answers.find(({ isSame }) => isSame === true);
+  if (same !== undefined) return `it leads to the cluster ${same.name}, which is configured already`;
+  const unsure = answers.filter(({ isSame }) => isSame === null);
+  const alike = unsure.find(({ hasRoute }) => hasRoute);
+  if (alike !== undefined)
+    return `it has the address of the cluster ${alike.name}, which is configured already. If it is another cluster, let the users of both get the namespace kube-system, whose uid tells them apart`;
+  if (unsure.length > 0)
+    questions.warn(
+      `init can't tell whether this is another cluster than ${unsure.map(({ name }) => name).join(" and ")}. Once the RBAC is applied, doctor can.`,
+    );
+  return null;
+}
+
+/** A saved context is only a name. On another machine, or a month later, it may lead to another cluster. */
+export async function recallCluster(run: Run, cluster: Json): Promise<void> {
+  const { questions, draft } = run;
+  const name = textAt(cluster, "name");
+  const setup = setupOf(draft, name);
+  const known = await askAgain(run, cluster, setup);
+  const other = setup && known.admin && otherBotIn(draft, known.admin.survey, setup.bot);
+  draft.knownClusters.set(name, other ? { ...known, admin: null } : known);
+  if (other)
+    questions.warn(
+      `In ${name}, the bot's roles are bound to ${other}, who would lose them. So commands for it have ${adminPlaceholder} in place of a context.`,
+    );
+  else if (setup !== null && known.admin === null) warnOfPlaceholder(run, name);
+}
+
+export function warnOfPlaceholder({ questions }: Run, cluster: string): void {
+  questions.warn(
+    `No context of your kubeconfig answered as an admin of ${cluster}. In the commands for it, replace ${adminPlaceholder}. For another kubeconfig, add --kubeconfig FILE.`,
+  );
+}
+
+async function askAgain(run: Run, cluster: Json, setup: ClusterSetup | null): Promise<KnownCluster> {
+  const own = ownContextOf(run.draft, cluster);
+  const saved = setup?.uid === undefined ? null : { uid: setup.uid, flowSchema: null, allFlowSchemas: null };
+  const isAdminsOwn = at(cluster, "inCluster") === true || (run.draft.values !== null && own?.signIn.kind === "cloud");
+  // Without a saved uid, only the context that was picked can say which cluster is meant.
+  const picked = readableContexts(run.kubeconfig).find(({ name, server, file }) =>
+    isAdminsOwn ? name === setup?.context && server === setup.server : name === own?.name && file === own.file,
+  );
+  const ask = async () =>
+    picked ? surveyAsKubectl(run, picked) : own?.signIn.kind === "static" ? surveyWithoutPlugin(own, own.file) : null;
+  const fingerprint = saved ?? (await ask().catch(() => null))?.fingerprint ?? null;
+  const admin =
+    setup && fingerprint && (await findAdmin(run, fingerprint, { server: setup.server, name: setup.context }));
+  return {
+    fingerprint: admin?.survey.fingerprint ?? fingerprint,
+    route: (own ?? picked)?.route ?? null,
+    admin,
+    contexts: [own?.name, admin?.context].flatMap((name) => name ?? []),
+  };
+}
+
+/** The bot's context for a configured cluster, if this machine has it. */
+function ownContextOf(draft: Draft, cluster: Json): KubeContext | null {
+  if (at(cluster, "inCluster") === true) return null;
+  const file = draft.values === null ? textAt(cluster, "kubeconfig") || null : beside(draft, podKubeconfigName);
+  const name = textAt(cluster, "context");
+  return readableContexts(file).find((one) => (name === "" ? one.isCurrent : one.name === name)) ?? null;
+}
+
+/** Adding alerts or replacing a token needs no kubeconfig. */
+function readableContexts(file: string | null): readonly KubeContext[] {
+  try {
+    return contextsIn(file);
+  } catch {
+    return [];
+  }
+}

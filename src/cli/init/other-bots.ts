@@ -1,0 +1,75 @@
+// Keeps a further bot of a cluster away from the first one's namespace and from the names of its roles.
+import { type Json, listAt, textAt } from "../../core/json/json.ts";
+import { botNamespaceOf, installationPattern, objectNameOf, watchesUserOf } from "../../core/kube/installation.ts";
+import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
+import type { BotAccount } from "../../kubernetes/rbac.ts";
+import { UsageError } from "../args.ts";
+import { type Draft, installationOf } from "./draft.ts";
+import type { Run } from "./run.ts";
+
+/** The release, its account and its Secret have the same names for every bot, so each needs a namespace of its own. */
+export function askNamespace({ questions, draft }: Run, { botNamespaces }: Survey): Promise<string> {
+  return questions.text({
+    flag: "namespace",
+    message: "In which namespace will the bot run?",
+    initial: botNamespaceOf(installationOf(draft)),
+    check: (answer) => {
+      if (!/^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?$/.test(answer))
+        return "Use at most 63 lower-case letters, digits and dashes.";
+      return botNamespaces?.includes(answer) === true
+        ? "A bot runs there already. To change it, run init in the folder with its files. A further bot needs another namespace, and --installation NAME."
+        : null;
+    },
+  });
+}
+
+export async function askInstallation({ questions, draft }: Run, why = ""): Promise<void> {
+  const installation = await questions.text({
+    flag: "installation",
+    message: `${why}Under which name does this bot keep its roles apart? Such as team-b`,
+    check: (answer) =>
+      new RegExp(installationPattern).test(answer)
+        ? null
+        : "Begin with a letter, and use at most 30 lower-case letters, digits and dashes.",
+  });
+  draft.config.set(["installation"], installation);
+  const watches = draft.config.find(["accounts"], "watches");
+  if (watches !== null) draft.config.set([...watches, "user"], watchesUserOf(installation));
+}
+
+/** Applying RBAC replaces the roles and bindings of the same names, so another bot would lose its rights. */
+export async function avoidOtherBots(run: Run): Promise<void> {
+  const { questions, draft } = run;
+  for (let taken = checkNamesFree(draft); taken !== null; taken = checkNamesFree(draft)) {
+    if (!draft.config.isNew)
+      throw new UsageError(
+        `${taken} To share the cluster, one of the two bots needs another “installation” in its configuration.`,
+      );
+    if (!questions.isInteractive)
+      throw new UsageError(`${taken} For a further bot, add --installation with a new name.`);
+    await askInstallation(run, `${taken}\n`);
+  }
+}
+
+function checkNamesFree(draft: Draft): string | null {
+  for (const [name, { bot }] of draft.addedClusters) {
+    const survey = draft.knownClusters.get(name)?.admin?.survey;
+    const other = survey && otherBotIn(draft, survey, bot);
+    if (other)
+      return `Another bot, ${other}, has the ClusterRoleBinding ${objectNameOf(installationOf(draft))} in ${name}. If that bot is gone, remove its RBAC first.`;
+  }
+  return null;
+}
+
+/** The user name of whoever else is bound to the role that this bot would get, or null. */
+export function otherBotIn(draft: Draft, { clusterRoleBindings }: Survey, bot: BotAccount): string | null {
+  const name = objectNameOf(installationOf(draft));
+  const binding = clusterRoleBindings?.find((one) => textAt(one, "metadata", "name") === name);
+  const users = listAt(binding, "subjects").map(userNameOf);
+  return users.find((user) => user !== userNameOf({ ...bot })) ?? null;
+}
+
+function userNameOf(subject: Json): string {
+  const [namespace, name] = [textAt(subject, "namespace"), textAt(subject, "name")];
+  return textAt(subject, "kind") === "ServiceAccount" ? `system:serviceaccount:${namespace}:${name}` : name;
+}

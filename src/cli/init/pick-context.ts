@@ -1,0 +1,79 @@
+// Lets the admin pick a context, signs in with it, and refuses one that the bot can't or must not use.
+import { redact } from "../../core/secrets/secrets.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
+import type { KubeContext } from "../../integrations/kubernetes/contexts.ts";
+import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
+import { UsageError } from "../args.ts";
+import { contextsIn, onlyFileOf, surveyAsKubectl, surveyWithoutPlugin } from "./contexts.ts";
+import { ownContextHint } from "./credential-end.ts";
+import type { Admin } from "./draft.ts";
+import type { BotPlugin } from "./exec-key.ts";
+import { checkIsNew, findAdmin } from "./known-clusters.ts";
+import { neededVariables } from "./plugin-variables.ts";
+import type { Run } from "./run.ts";
+
+export interface Picked {
+  readonly context: KubeContext;
+  readonly survey: Survey;
+  /** Whether the bot itself will sign in with this context. */
+  readonly isBots: boolean;
+  /** The program that the bot must run for that, if any. */
+  readonly plugin: BotPlugin | null;
+  readonly admin: Admin | null;
+}
+
+/** In a terminal, a context that does not work leads back to the list. Null if the admin picks none. */
+export async function pickContext(run: Run): Promise<Picked | null> {
+  const { questions, draft, kubeconfig } = run;
+  const contexts = contextsIn(kubeconfig);
+  if (contexts.length === 0)
+    throw new UsageError("There is no kubeconfig with a context. Get one as for kubectl, or add --kubeconfig FILE.");
+  const isFirst = draft.knownClusters.size === 0;
+  const isHome = isFirst && draft.values !== null;
+  const message = isHome ? "In which cluster will the bot run?" : "Which cluster should the bot work on?";
+  const used = questions.isInteractive ? [...draft.knownClusters.values()].flatMap((one) => one.contexts) : [];
+  const choices = [
+    ...contexts.flatMap(({ name, server }) => (used.includes(name) ? [] : { value: name, label: name, hint: server })),
+    ...(isFirst || !questions.isInteractive ? [] : [{ value: "", label: "None of these" }]),
+  ];
+  const initial = isFirst ? contexts.find((one) => one.isCurrent)?.name : undefined;
+  for (;;) {
+    const picked = await questions.select({ flag: "context", message }, choices, initial);
+    const context = contexts.find(({ name }) => name === picked);
+    if (context === undefined) return null;
+    try {
+      return await reach(run, context, !isHome && (draft.values === null || context.signIn.kind !== "cloud"));
+    } catch (error) {
+      const problem = `The context ${picked} can't be used: ${redact(errorMessage(error))}`;
+      if (!questions.isInteractive) throw new Error(problem, { cause: error });
+      questions.warn(problem);
+    }
+  }
+}
+
+async function reach(run: Run, context: KubeContext, isBots: boolean): Promise<Picked> {
+  const { survey, plugin } = await signIn(run, context, isBots);
+  const admin =
+    isBots && !survey.isAdmin
+      ? await findAdmin(run, survey.fingerprint, { server: context.server, route: context.route })
+      : { context: context.name, kubeconfig: onlyFileOf(context, run.kubeconfig), survey };
+  const known = checkIsNew(run, context, (admin?.survey ?? survey).fingerprint);
+  if (known !== null) throw new Error(known);
+  if (isBots && survey.isAdmin && run.draft.values !== null)
+    throw new Error(`it holds an admin's credentials, which would be copied to the pod. ${ownContextHint}`);
+  const forBot =
+    isBots && plugin !== null ? { ...plugin, variables: await neededVariables(run, context, survey) } : null;
+  return { context, survey, isBots, plugin: forBot, admin };
+}
+
+/** A cloud's CLI may hold a person's login that the built-in sign-in can't use, so both are tried. */
+async function signIn(run: Run, context: KubeContext, isBots: boolean) {
+  const { signIn: how } = context;
+  if (how.kind === "unsupported") throw new Error(how.why);
+  const plugin = how.kind === "static" ? null : how.kind === "cloud" ? how.plugin : how;
+  const builtIn = async () => ({ survey: await surveyWithoutPlugin(context, run.kubeconfig), plugin: null });
+  const asKubectl = async () => ({ survey: await surveyAsKubectl(run, context), plugin });
+  if (how.kind !== "cloud") return asKubectl();
+  if (how.plugin.command === null) return builtIn();
+  return isBots ? builtIn().catch(asKubectl) : asKubectl();
+}

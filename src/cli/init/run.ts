@@ -1,0 +1,12 @@
+// Defines what the parts of one run of `init` share.
+import type { Draft } from "./draft.ts";
+import type { Shell } from "./login.ts";
+import type { Questions } from "./questions.ts";
+
+export interface Run {
+  readonly questions: Questions;
+  readonly draft: Draft;
+  /** The admin's. Null for KUBECONFIG or ~/.kube/config. */
+  readonly kubeconfig: string | null;
+  readonly shell: Shell;
+}
