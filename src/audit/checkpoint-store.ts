@@ -1,6 +1,6 @@
 // The external checkpoint store: a directory outside the data directory that keeps every audit log checkpoint.
 import { mkdir, readdir, readFile, rename } from "node:fs/promises";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { writeFileAtomic } from "./write-atomic.ts";
 
 export interface CheckpointStore {
@@ -34,9 +34,9 @@ export function directoryCheckpointStore(directory: string): CheckpointStore {
       }),
     keep: (note, size) =>
       named(`the checkpoint directory ${directory} can't be written`, async () => {
-        const folder = join(directory, digits(Math.floor(size / perFolder)));
-        await mkdir(folder, { recursive: true, mode: 0o755 });
-        await writeFileAtomic(folder, { name: `${digits(size)}.checkpoint`, text: note, mode: 0o644 });
+        const file = checkpointFile(directory, size);
+        await mkdir(dirname(file), { recursive: true, mode: 0o755 });
+        await writeFileAtomic(dirname(file), { name: basename(file), text: note, mode: 0o644 });
       }),
     async *all() {
       for (const folder of await folders()) {
@@ -50,6 +50,10 @@ export function directoryCheckpointStore(directory: string): CheckpointStore {
       return aside;
     },
   };
+}
+
+export function checkpointFile(directory: string, size: number): string {
+  return join(directory, digits(Math.floor(size / perFolder)), `${digits(size)}.checkpoint`);
 }
 
 /** Adds the path and a readable reason, which system errors often lack. */

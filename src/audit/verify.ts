@@ -64,7 +64,8 @@ export async function verifyAgainst(
   return walk.end();
 }
 
-class Walk {
+/** Verifies a log line by line. `anchors` are genuine, smallest first. */
+export class Walk {
   readonly #anchors: readonly Checkpoint[];
   readonly #frontier = new Frontier();
   /** 32 bytes a record: a pruning is about leaves long before it. */
@@ -100,6 +101,11 @@ class Walk {
   async #read(record: AuditRecord): Promise<Verdict | null> {
     const wrong = await this.#coverage.read(record);
     return wrong === null ? this.#meetAnchors() : this.#uncovered(wrong);
+  }
+
+  /** The root over the lines so far. */
+  root(): Buffer {
+    return this.#frontier.root();
   }
 
   end(): Verdict {

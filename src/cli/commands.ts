@@ -83,6 +83,22 @@ export const cliCommands: readonly CliCommand[] = [
     load: async () => (await import("./rbac.ts")).rbac,
   },
   {
+    name: "backup",
+    usage: `countersign backup FILE [--config FILE] ${pinUsage}\ncountersign backup --to-directory DIR [--keep N] [--config FILE]\ncountersign backup --verify FILE\ncountersign backup --keys FILE [--config FILE]`,
+    summary: "write the store and its checkpoints to one verified file",
+    help: "Works while the bot runs, on SQLite and PostgreSQL, and changes nothing in the store. FILE may be - for the standard output,\nor with --verify the standard input. --to-directory names the file by the time; --keep then deletes all but the newest N.\n--verify checks a backup, and needs no configuration. A backup holds no private key: --keys writes the keys alone, as a\nKubernetes Secret. See docs/operate/backup.md.",
+    readsEnvFile: true,
+    load: async () => (await import("./backup.ts")).backup,
+  },
+  {
+    name: "restore",
+    usage: `countersign restore FILE [--config FILE] ${pinUsage}`,
+    summary: "replace the store with a backup",
+    help: "Stop the bot first. FILE may be - for the standard input. The whole file is checked before anything is replaced, and another\ninstallation's backup is refused. The replaced store is kept. Checkpoints are only added, never replaced. Afterwards the bot\nrefuses changes until a person accepts the restore. See docs/operate/backup.md.",
+    readsEnvFile: true,
+    load: async () => (await import("./restore.ts")).restore,
+  },
+  {
     name: "migrate",
     usage: "countersign migrate [--dry-run] [--config FILE]",
     summary: "migrate the tables of a PostgreSQL database to this version",

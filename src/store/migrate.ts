@@ -14,6 +14,9 @@ export interface MigrateOptions {
   readonly requireFreeSpace: () => void;
 }
 
+export const migrationsTable =
+  "CREATE TABLE IF NOT EXISTS migrations (name TEXT NOT NULL PRIMARY KEY, applied_at BIGINT NOT NULL)";
+
 /** Doing it twice does nothing more. Throws when the database was written by a newer version. */
 export async function migrate(
   link: WorkerClient,
@@ -25,10 +28,7 @@ export async function migrate(
     begin: false,
     end: "none",
     statements: [
-      {
-        sql: "CREATE TABLE IF NOT EXISTS migrations (name TEXT NOT NULL PRIMARY KEY, applied_at BIGINT NOT NULL)",
-        params: [],
-      },
+      { sql: migrationsTable, params: [] },
       { sql: "SELECT name FROM migrations ORDER BY name", params: [] },
     ],
   });

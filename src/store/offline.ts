@@ -51,7 +51,7 @@ function mustBeReadable(file: string): void {
  * SQLite keeps its WAL index in a file next to the database, even for readers. For a snapshot it must create none: the
  * index is in memory, nothing is locked, and data that is only in the WAL is still read.
  */
-function openOffline(directory: string): DatabaseSync {
+export function openOffline(directory: string): DatabaseSync {
   const file = join(directory, "store.db");
   mustBeReadable(file);
   if (!isSnapshot(directory)) return new DatabaseSync(file, { readOnly: true, timeout: 1_000 });
@@ -66,6 +66,12 @@ function openOffline(directory: string): DatabaseSync {
 export function storedHead(directory: string): AuditHead | null {
   const row = storedRow(directory, "audit_head", "SELECT size, hash FROM audit_head WHERE id = 1");
   return row === null || row.size === 0 ? null : { size: Number(row.size), hash: String(row.hash) };
+}
+
+/** The audit log's first line; null if there is none. */
+export function storedFirstLine(directory: string): string | null {
+  const row = storedRow(directory, "audit", "SELECT line FROM audit WHERE seq = 0");
+  return row === null ? null : String(row.line);
 }
 
 /** Whether the store holds any request. */
@@ -115,13 +121,17 @@ export function storedTables(directory: string): {
   readonly close: () => void;
 } {
   const database = openOffline(directory);
+  return { tables: tablesOf(database), close: () => database.close() };
+}
+
+export function tablesOf(database: DatabaseSync): readonly StoredTable[] {
   const named = database.prepare(
     "SELECT name FROM sqlite_schema WHERE type = 'table' AND name NOT LIKE 'sqlite_%' AND name <> 'migrations' ORDER BY name",
   );
   const names = named.all().map(({ name }) => String(name));
   const refers = (name: string): boolean => database.prepare(`PRAGMA foreign_key_list(${name})`).all().length > 0;
   const ordered = [...names.filter((name) => !refers(name)), ...names.filter(refers)];
-  return { tables: ordered.map((name) => tableOf(database, name)), close: () => database.close() };
+  return ordered.map((name) => tableOf(database, name));
 }
 
 function tableOf(database: DatabaseSync, name: string): StoredTable {

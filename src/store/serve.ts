@@ -44,8 +44,8 @@ function openDatabase(file: string, settings: WorkerSettings): DatabaseSync {
 }
 
 /** Held as long as the process lives, and given back by the kernel when it is killed. */
-function lockDirectory(settings: WorkerSettings): DatabaseSync {
-  const file = join(settings.directory, "store.lock");
+export function lockDirectory(directory: string): DatabaseSync {
+  const file = join(directory, "store.lock");
   closeSync(openSync(file, "a", 0o600));
   const db = new DatabaseSync(file, { timeout: 0 });
   db.exec("BEGIN EXCLUSIVE");
@@ -107,7 +107,7 @@ function failureKindHere(error: unknown): ReturnType<typeof failureKindOf> {
 }
 
 function open(port: Port, settings: WorkerSettings): void {
-  const lock = lockDirectory(settings);
+  const lock = lockDirectory(settings.directory);
   const file = join(settings.directory, "store.db");
   const writer: Connection = { db: openDatabase(file, settings), prepared: new Map() };
   const reader: Connection = { db: openDatabase(file, settings), prepared: new Map() };

@@ -47,6 +47,8 @@ export const slowFiles: readonly string[] = [
   "test/cli/approval.test.ts",
   "test/cli/audit-export-to.test.ts",
   "test/cli/audit.test.ts",
+  "test/cli/backup/bad-files.test.ts",
+  "test/cli/backup/sqlite.test.ts",
   "test/cli/diagnose.test.ts",
   "test/cli/doctor-dead-ends.test.ts",
   "test/cli/doctor-sources.test.ts",

@@ -1,6 +1,6 @@
 // Applies the pending migrations to PostgreSQL: one replica at a time, and each in its own transaction.
 import type { Client } from "pg";
-import { checkKnown, type Migration } from "../migrate.ts";
+import { checkKnown, type Migration, migrationsTable } from "../migrate.ts";
 import type { Statement } from "../worker-messages.ts";
 import { tablesIn } from "./dialect.ts";
 import { command, send, sendOne } from "./send.ts";
@@ -13,9 +13,6 @@ const timeouts: readonly Statement[] = [
   command("SET LOCAL idle_in_transaction_session_timeout = '60s'"),
 ];
 const take = command(`SELECT pg_advisory_xact_lock(${lockNumber})`);
-const table = command(
-  'CREATE TABLE IF NOT EXISTS migrations (name TEXT COLLATE "C" NOT NULL PRIMARY KEY, applied_at BIGINT NOT NULL)',
-);
 
 /** Holds the lock until the transaction of `client` ends; others that migrate or move wait. */
 export async function beginWithMigrationLock(client: Client): Promise<void> {
@@ -50,15 +47,18 @@ async function applyNext(client: Client, list: readonly Migration[], now: number
       await send(client, [command("ROLLBACK")]);
       return null;
     }
-    await send(client, [
-      table,
-      ...next.statements.map((sql) => command(tablesIn(sql))),
-      { sql: "INSERT INTO migrations (name, applied_at) VALUES (?, ?)", params: [next.name, now], mustChange: 1 },
-    ]);
+    await send(client, migrationStatements(next, now));
     await send(client, [command("COMMIT")]);
     return next.name;
   } catch (error) {
     await send(client, [command("ROLLBACK")]).catch(() => undefined);
     throw error;
   }
+}
+
+export function migrationStatements({ name, statements }: Migration, now: number): readonly Statement[] {
+  return [
+    ...[migrationsTable, ...statements].map((sql) => command(tablesIn(sql))),
+    { sql: "INSERT INTO migrations (name, applied_at) VALUES (?, ?)", params: [name, now], mustChange: 1 },
+  ];
 }

@@ -21,7 +21,7 @@ export type Moved =
   | { readonly kind: "refused"; readonly why: string };
 
 /** Rows of one statement: PostgreSQL takes at most 65,535 parameters. */
-const rowsAtOnce = 500;
+export const rowsAtOnce = 500;
 
 /** Others that migrate or start on the database wait meanwhile. Throws what the database says; then nothing was kept. */
 export function moveInto(options: Pick<PostgresOptions, "settings" | "name" | "local">, move: Move): Promise<Moved> {
@@ -85,7 +85,7 @@ async function copy(client: Client, table: StoredTable): Promise<void> {
   if (gathered.length > 0) await send(client, [insertion(table, gathered)]);
 }
 
-function insertion({ name, columns }: StoredTable, rows: readonly Row[]): Statement {
+export function insertion({ name, columns }: Pick<StoredTable, "name" | "columns">, rows: readonly Row[]): Statement {
   const marks = `(${columns.map(() => "?").join(", ")})`;
   const list = columns.map((column) => `"${column}"`).join(", ");
   const params = rows.flatMap((row) => columns.map((column): SqlValue => row[column] ?? null));

@@ -39,6 +39,13 @@ export async function storedHeadOn(options: Options): Promise<AuditHead | null> 
 
 const headSql = "SELECT size, hash FROM audit_head WHERE id = 1";
 
+/** As `storedFirstLine` of a data directory. */
+export async function storedFirstLineOn(options: Options): Promise<string | null> {
+  const sql = "SELECT line FROM audit WHERE seq = 0";
+  const row = await withOwnConnection(options, (client) => rowIn(client, "audit", sql));
+  return row === null ? null : String(row.line);
+}
+
 /** As `hasRequests` of a data directory. */
 export async function hasRequestsOn(options: Options): Promise<boolean> {
   return (

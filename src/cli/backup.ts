@@ -1,0 +1,74 @@
+// `countersign backup`: writes the store and its checkpoints to one file, verifies such a file, or exports the keys.
+import { writeFileSync } from "node:fs";
+import { parseOptions } from "../core/text/cli-options.ts";
+import { readBackup } from "../store/backup/read.ts";
+import { UsageError } from "./args.ts";
+import { checkBackup } from "./backup/check.ts";
+import { bytesOf } from "./backup/input.ts";
+import { keysAsSecret, keysSecretName } from "./backup/keys.ts";
+import { keepNewest, requireRedirection, toDirectory, toFile, toStandardOutput } from "./backup/output.ts";
+import { contentsText, keysLeftOutText, printRefused } from "./backup/render.ts";
+import { type Installation, takeBackup, type WriteBytes } from "./backup/take.ts";
+import type { CliRun } from "./commands.ts";
+import { namedDatabase } from "./database.ts";
+import { configFile, readConfig } from "./settings.ts";
+import { pinOptions, withPinFlags, withPins } from "./store-pins.ts";
+
+const text = { type: "string" } as const;
+const options = { config: text, "to-directory": text, keep: text, verify: text, keys: text, ...pinOptions };
+
+export const backup: CliRun = async (argv, env) => {
+  const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true, strict: true });
+  const { "to-directory": directory, verify, keys } = values;
+  const [target = "", ...others] = [...positionals, directory, verify, keys].filter((one) => one !== undefined);
+  if (target === "" || others.length > 0)
+    throw new UsageError("Name one of FILE, --to-directory DIR, --verify FILE and --keys FILE.");
+  if (values.keep !== undefined && (directory === undefined || !/^[1-9][0-9]*$/.test(values.keep)))
+    throw new UsageError("--keep takes a number of 1 or more, and needs --to-directory.");
+  if (verify !== undefined) return verifyFile(verify).catch(printRefused);
+  const config = withPins(readConfig(configFile(values.config, env)), withPinFlags(env, values));
+  if (keys !== undefined) return exportKeys(config.dataDirectory, keys).catch(printRefused);
+  const of = { config, database: namedDatabase(config, env) };
+  if (directory !== undefined) return intoDirectory(of, directory, Number(values.keep ?? Infinity)).catch(printRefused);
+  return (target === "-" ? intoStandardOutput(of) : intoFile(of, target)).catch(printRefused);
+};
+
+const taking = (of: Installation) => (write: WriteBytes) => takeBackup(of, write);
+
+async function intoFile(of: Installation, file: string): Promise<number> {
+  const { checked } = await toFile(file, taking(of));
+  process.stdout.write(`Wrote ${file}\n${contentsText(checked)}${keysLeftOutText}`);
+  return 0;
+}
+
+async function intoDirectory(of: Installation, directory: string, keep: number): Promise<number> {
+  const written = await toDirectory(directory, taking(of));
+  process.stdout.write(`Wrote ${written.file}\n${contentsText(written.checked)}${keysLeftOutText}`);
+  for (const file of await keepNewest(written, keep)) process.stdout.write(`Deleted ${file}\n`);
+  return 0;
+}
+
+async function intoStandardOutput(of: Installation): Promise<number> {
+  requireRedirection();
+  const checked = await takeBackup(of, toStandardOutput);
+  const advice = "To check that it arrived whole: countersign backup --verify FILE";
+  process.stderr.write(`Wrote the backup. ${advice}\n${contentsText(checked)}${keysLeftOutText}`);
+  return 0;
+}
+
+async function verifyFile(file: string): Promise<number> {
+  const checked = await checkBackup(await readBackup(bytesOf(file)));
+  process.stdout.write(`The backup is whole.\n${contentsText(checked)}${keysLeftOutText}`);
+  return 0;
+}
+
+async function exportKeys(directory: string, file: string): Promise<number> {
+  const secret = keysAsSecret(directory);
+  if (file === "-") {
+    requireRedirection();
+    await toStandardOutput([Buffer.from(secret)]);
+    // An existing file may be the only copy of other keys.
+  } else writeFileSync(file, secret, { mode: 0o600, flag: "wx", flush: true });
+  process.stderr.write(`Wrote the private keys as the Secret ${keysSecretName}. Keep it apart from the backups.\n`);
+  return 0;
+}

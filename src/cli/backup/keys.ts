@@ -1,0 +1,52 @@
+// The keys that a backup leaves out: exports them as a Kubernetes Secret, and compares them with a restored store.
+import { createPrivateKey, createPublicKey } from "node:crypto";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { type KeyName, keyNames, lostText, missingKeys } from "../../core/files/lost-keys.ts";
+import { fingerprintOf } from "../../store/key-fingerprint.ts";
+import { keyIn } from "../../store/keys.ts";
+import type { Checked } from "./check.ts";
+
+export const keysSecretName = "countersign-keys";
+
+/** As the chart's `keys.secret` mounts it. The image has no tar, so kubectl cp can't fetch the files. */
+export function keysAsSecret(directory: string): string {
+  const missing = missingKeys(directory, keyNames);
+  if (missing.length > 0) throw new Error(lostText({ directory }, missing));
+  const files = [...keyNames, "audit.vkey"].map((name) => [
+    name,
+    readFileSync(join(directory, "keys", name), "base64"),
+  ]);
+  const secret = {
+    apiVersion: "v1",
+    kind: "Secret",
+    metadata: { name: keysSecretName },
+    data: Object.fromEntries(files),
+  };
+  return `${JSON.stringify(secret, null, 2)}\n`;
+}
+
+export interface KeyProblems {
+  readonly missing: readonly KeyName[];
+  /** Not the ones that the backup was written with. The store has no fingerprint of secret-tags.key. */
+  readonly different: readonly KeyName[];
+}
+
+export function keyProblems(directory: string, { verifier, settings }: Checked): KeyProblems {
+  const missing = missingKeys(directory, keyNames);
+  const [key, known] = [keyIn(directory, "requests.key"), settings.get("requests-key")];
+  const fits: Readonly<Record<KeyName, boolean>> = {
+    "requests.key": key !== null && (known === undefined || known === fingerprintOf(key)),
+    "secret-tags.key": keyIn(directory, "secret-tags.key") !== null,
+    "audit.pem": publicKeyOf(join(directory, "keys", "audit.pem"))?.equals(verifier.publicKey) === true,
+  };
+  return { missing, different: keyNames.filter((name) => !missing.includes(name) && !fits[name]) };
+}
+
+function publicKeyOf(file: string): ReturnType<typeof createPublicKey> | null {
+  try {
+    return createPublicKey(createPrivateKey(readFileSync(file, "utf8")));
+  } catch {
+    return null;
+  }
+}

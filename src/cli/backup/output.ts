@@ -1,0 +1,107 @@
+// Writes a backup to the standard output, a file or a directory. A file gets its name only when it is whole.
+import { randomBytes } from "node:crypto";
+import { createReadStream } from "node:fs";
+import { mkdir, readdir, rename, rm, stat, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { flushToDisk } from "../../core/files/flush.ts";
+import { BackupRefused } from "../../store/backup/format.ts";
+import { readBackup } from "../../store/backup/read.ts";
+import type { Checked } from "./check.ts";
+import type { WriteBytes } from "./take.ts";
+
+type Take = (write: WriteBytes) => Promise<Checked>;
+
+export interface Written {
+  readonly checked: Checked;
+  readonly file: string;
+}
+
+export function requireRedirection(): void {
+  if (process.stdout.isTTY)
+    throw new BackupRefused(
+      "The standard output is a terminal.",
+      "Redirect it to a file. Use kubectl exec without -t.",
+    );
+}
+
+export async function toStandardOutput(bytes: AsyncIterable<Buffer> | Iterable<Buffer>): Promise<void> {
+  // A reader that has gone is reported by the write itself.
+  process.stdout.once("error", () => undefined);
+  for await (const chunk of bytes)
+    await new Promise<void>((resolve, reject) => {
+      process.stdout.write(chunk, (error) => (error ? reject(error) : resolve()));
+    });
+}
+
+export async function toFile(file: string, take: Take): Promise<Written> {
+  if (!(await mayReplace(file)))
+    throw new BackupRefused(`${file} exists, and is not a backup.`, "Name another file, or use --to-directory DIR.");
+  return byDraft(dirname(file), take, () => file);
+}
+
+async function mayReplace(file: string): Promise<boolean> {
+  const there = await stat(file).catch(() => null);
+  if (there === null) return true;
+  if (!there.isFile()) return false;
+  const bytes = createReadStream(file);
+  const isBackup = await readBackup(bytes).then(Boolean, () => false);
+  bytes.destroy();
+  return isBackup || there.size === 0;
+}
+
+export async function toDirectory(directory: string, take: Take): Promise<Written> {
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  return byDraft(directory, take, (checked) => {
+    const time = new Date(checked.header.takenAt).toISOString().replaceAll(":", "-");
+    return join(directory, `countersign-${time}${endingOf(checked)}`);
+  });
+}
+
+const endingOf = ({ logId }: Checked): string => `-${logId.slice(0, 8)}.backup`;
+
+/**
+ * Deletes the oldest backups of the same log, and returns them. A bot that began anew on a lost volume has another
+ * log, so it never pushes out the backups that are needed then.
+ */
+export async function keepNewest({ checked, file }: Written, keep: number): Promise<readonly string[]> {
+  const directory = dirname(file);
+  const others = (await readdir(directory))
+    .filter((name) => /^countersign-[0-9T.-]+Z-/.test(name) && name.endsWith(endingOf(checked)))
+    .map((name) => join(directory, name))
+    .filter((other) => other !== file);
+  const old = others
+    .sort()
+    .reverse()
+    .slice(keep - 1);
+  for (const other of old) await rm(other, { force: true });
+  return old;
+}
+
+async function byDraft(directory: string, take: Take, nameOf: (checked: Checked) => string): Promise<Written> {
+  await removeStaleDrafts(directory);
+  const draft = join(directory, `.countersign-${randomBytes(6).toString("hex")}.partial`);
+  try {
+    await writeFile(draft, "", { mode: 0o600, flag: "wx" });
+    const checked = await take((bytes) => writeFile(draft, bytes, { flag: "r+" }));
+    flushToDisk(draft);
+    // The log was verified on its way. Reading to the end compares the checksum.
+    for await (const _ of (await readBackup(createReadStream(draft))).items);
+    const file = nameOf(checked);
+    await rename(draft, file);
+    flushToDisk(directory);
+    return { checked, file };
+  } finally {
+    await rm(draft, { force: true });
+  }
+}
+
+/** A draft that nobody has written to for this long was left by a process that was killed. */
+const leftAfterMs = 3_600_000;
+
+async function removeStaleDrafts(directory: string): Promise<void> {
+  for (const name of await readdir(directory)) {
+    if (!/^\.countersign-[0-9a-f]{12}\.partial$/.test(name)) continue;
+    const draft = await stat(join(directory, name)).catch(() => null);
+    if (draft !== null && Date.now() - draft.mtimeMs > leftAfterMs) await rm(join(directory, name), { force: true });
+  }
+}

@@ -1,0 +1,104 @@
+// Takes a backup: one snapshot of the store, with the checkpoints that cover it, verified while it is written.
+import { join } from "node:path";
+import { findBot } from "../../app/server/control-client.ts";
+import { readVersion } from "../../app/version.ts";
+import { directoryCheckpointStore } from "../../audit/checkpoint-store.ts";
+import { verifierFrom } from "../../audit/files.ts";
+import { vkeyOf } from "../../audit/note.ts";
+import type { Config } from "../../core/config/config.ts";
+import { systemClock } from "../../core/time/system-clock.ts";
+import { BackupRefused, backupBytes, type Header, type Item } from "../../store/backup/format.ts";
+import { isBackedUp } from "../../store/backup/restored-rows.ts";
+import { type Snapshot, withSnapshot } from "../../store/backup/snapshot.ts";
+import { storedHead } from "../../store/offline.ts";
+import { storedHeadOn } from "../../store/postgres/offline.ts";
+import { withSnapshotOn } from "../../store/postgres/snapshot.ts";
+import { wrongStoreOf } from "../audit.ts";
+import type { NamedDatabase } from "../database.ts";
+import { BackupCheck, type Checked } from "./check.ts";
+import { checkpointCursor, claimedSize } from "./checkpoints.ts";
+
+export interface Installation {
+  readonly config: Pick<Config, "dataDirectory" | "database" | "audit">;
+  /** null: the store is a file in the data directory. */
+  readonly database: NamedDatabase | null;
+}
+
+export const placeOf = ({ config, database }: Installation): string =>
+  database === null ? config.dataDirectory : `the database ${database.settings.address.where}`;
+
+export type WriteBytes = (bytes: AsyncIterable<Buffer>) => Promise<void>;
+
+/** A log that does not verify gives no backup: it would push out good ones, and could not be restored. */
+const unverified = (why: string): BackupRefused =>
+  new BackupRefused(
+    `No backup was taken, because the audit log does not verify. ${why}`,
+    "For the details: countersign audit verify. After a restore, accept it first: countersign accept",
+  );
+
+export async function takeBackup(of: Installation, write: WriteBytes): Promise<Checked> {
+  const { config, database } = of;
+  await requireStore(of);
+  const key = await publicKeyIn(config.dataDirectory);
+  await askForCheckpoint(config.dataDirectory);
+  const checkpoints = directoryCheckpointStore(config.audit.checkpoints);
+  // The snapshot must hold all that was signed before it. What is signed after it may cover more than it holds.
+  const before = await checkpoints.latest();
+  const work = async (snapshot: Snapshot): Promise<Checked> => {
+    const { size: entries, hash: head } = snapshot.head;
+    const takenAt = systemClock.now();
+    const after = await checkpoints.latest();
+    const checkpoint = after !== null && claimedSize(after) <= entries ? after : before;
+    if (checkpoint === null)
+      throw unverified(`${config.audit.checkpoints} has no checkpoint. A new bot signs its first within a minute.`);
+    const header = { program: readVersion(), takenAt, entries, head, key, checkpoint };
+    const check = new BackupCheck(header, unverified);
+    const items = checking(itemsOf(snapshot, header, config.audit.checkpoints), check);
+    await write(backupBytes({ header, schema: snapshot.schema, items }));
+    return check.end();
+  };
+  return database === null ? withSnapshot(config.dataDirectory, work) : withSnapshotOn(database, work);
+}
+
+async function requireStore(of: Installation): Promise<void> {
+  const { config, database } = of;
+  const wrong = await wrongStoreOf(config, database);
+  if (wrong !== null) throw new Error(wrong);
+  if ((await (database === null ? storedHead(config.dataDirectory) : storedHeadOn(database))) === null)
+    throw new Error(`No store found in ${placeOf(of)}: there is nothing to back up.`);
+}
+
+async function publicKeyIn(directory: string): Promise<string> {
+  const file = join(directory, "keys", "audit.vkey");
+  const verifier = await verifierFrom(file);
+  if (verifier === null) throw new Error(`${file} is missing, unreadable or not a public key. A backup needs it.`);
+  return vkeyOf(verifier);
+}
+
+/** So that a signature covers the newest entries too. A bot that does not answer is no reason to go without a backup. */
+async function askForCheckpoint(directory: string): Promise<void> {
+  await findBot(directory)
+    .then((bot) => bot?.proving())
+    .catch(() => undefined);
+}
+
+async function* itemsOf(snapshot: Snapshot, header: Header, directory: string): AsyncGenerator<Item> {
+  const cursor = await checkpointCursor(directory);
+  const newest = claimedSize(header.checkpoint);
+  for (const table of snapshot.schema.tables.filter(isBackedUp))
+    for await (const row of snapshot.rows(table)) {
+      yield { kind: "row", table, row };
+      if (table.name !== "audit") continue;
+      const size = Math.min(Number(row.seq) + 1, newest);
+      while (cursor.isDue(size)) yield { kind: "checkpoint", note: await cursor.take() };
+    }
+}
+
+/** Throws before its end, so that a stream with a bad log gets no checksum. */
+async function* checking(items: AsyncIterable<Item>, check: BackupCheck): AsyncGenerator<Item> {
+  for await (const item of items) {
+    await check.take(item);
+    yield item;
+  }
+  check.end();
+}

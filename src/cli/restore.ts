@@ -1,0 +1,114 @@
+// `countersign restore`: checks a whole backup, then replaces the store with it and adds the checkpoints that are missing.
+import { randomBytes } from "node:crypto";
+import { mkdirSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { parseOptions } from "../core/text/cli-options.ts";
+import { errorMessage } from "../core/text/error-message.ts";
+import { counted } from "../core/text/plural.ts";
+import { systemClock } from "../core/time/system-clock.ts";
+import { BackupRefused } from "../store/backup/format.ts";
+import { readBackup } from "../store/backup/read.ts";
+import { replaceStore } from "../store/backup/replace.ts";
+import { replacementFrom } from "../store/backup/restored-rows.ts";
+import { movedTo } from "../store/moved.ts";
+import { inspectDatabase } from "../store/postgres/inspect.ts";
+import { replaceStoreOn } from "../store/postgres/replace.ts";
+import { lockDirectory } from "../store/serve.ts";
+import { UsageError } from "./args.ts";
+import { addCheckpoints } from "./backup/checkpoints.ts";
+import { type Compared, checkAndCompare } from "./backup/compare.ts";
+import { requireOwnBackup } from "./backup/foreign.ts";
+import { openRereadable, type Rereadable } from "./backup/input.ts";
+import { keyProblems } from "./backup/keys.ts";
+import { contentsText, keyProblemsText, printRefused } from "./backup/render.ts";
+import { type Installation, placeOf } from "./backup/take.ts";
+import type { CliRun } from "./commands.ts";
+import { namedDatabase } from "./database.ts";
+import { problem } from "./output.ts";
+import { configFile, readConfig } from "./settings.ts";
+import { pinOptions, withPinFlags, withPins } from "./store-pins.ts";
+
+export const restore: CliRun = async (argv, env) => {
+  const options = { config: { type: "string" }, ...pinOptions } as const;
+  const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true, strict: true });
+  const [file = "", ...others] = positionals;
+  if (file === "" || others.length > 0) throw new UsageError("Name one backup, or - for the standard input.");
+  const config = withPins(readConfig(configFile(values.config, env)), withPinFlags(env, values));
+  return restoreFile({ config, database: namedDatabase(config, env) }, file).catch(printRefused);
+};
+
+async function restoreFile(into: Installation, file: string): Promise<number> {
+  await requireUsableStore(into);
+  const lock = lockAsBot(into.config.dataDirectory);
+  let input: Rereadable | null = null;
+  try {
+    input = await openRereadable(file, into.config.dataDirectory);
+    return await restoreFrom(into, input);
+  } finally {
+    await input?.close();
+    lock.close();
+  }
+}
+
+async function requireUsableStore({ config, database }: Installation): Promise<void> {
+  const refusal = database === null ? null : (await inspectDatabase(database)).refusal;
+  if (refusal !== null) throw new Error(refusal);
+  const moved = database === null ? movedTo(config.dataDirectory) : null;
+  if (moved !== null)
+    throw new BackupRefused(
+      `The store of ${config.dataDirectory} is in ${moved}.`,
+      `Set ${config.database.urlEnv} to restore there. To go back to SQLite, restore into an empty data directory.`,
+    );
+}
+
+/** No bot can start on the directory's store while the lock is held. */
+function lockAsBot(directory: string): { close(): void } {
+  mkdirSync(directory, { recursive: true, mode: 0o700 });
+  if (process.getuid?.() === 0 && statSync(directory).uid !== 0)
+    throw new BackupRefused(
+      `${directory} belongs to another user, who could not open a store that root wrote.`,
+      "Run this command as the bot's user.",
+    );
+  try {
+    return lockDirectory(directory);
+  } catch (error) {
+    if (!/database is locked/.test(errorMessage(error))) throw error;
+    throw new BackupRefused(`A bot or another restore is running on ${directory}.`, "Stop it first.");
+  }
+}
+
+async function restoreFrom(into: Installation, input: Rereadable): Promise<number> {
+  const { dataDirectory, audit } = into.config;
+  const compared = await checkAndCompare(await readBackup(input.bytes()), audit.checkpoints);
+  await requireOwnBackup(into, compared.checked);
+  const keys = keyProblemsText(join(dataDirectory, "keys"), keyProblems(dataDirectory, compared.checked));
+  const mark = { id: randomBytes(6).toString("hex"), at: systemClock.now() };
+  const replacement = replacementFrom(await readBackup(input.bytes()), mark);
+  const aside = await (into.database === null
+    ? replaceStore(dataDirectory, replacement)
+    : replaceStoreOn(into.database, replacement));
+  process.stdout.write(`Restored the store in ${placeOf(into)}\n${contentsText(compared.checked)}`);
+  if (aside !== null) process.stdout.write(`The replaced store is kept as ${aside}\n`);
+  try {
+    process.stdout.write(await restoreCheckpoints(audit.checkpoints, compared, input));
+  } catch (error) {
+    const says = `The store is restored, but its checkpoints could not be added: ${errorMessage(error)}`;
+    process.stderr.write(problem(says, "Fix that, then restore again."));
+    return 1;
+  }
+  process.stdout.write(
+    `${keys}The bot refuses all changes until you accept this. See what is lost: countersign accept\n`,
+  );
+  return 0;
+}
+
+async function restoreCheckpoints(directory: string, compared: Compared, input: Rereadable): Promise<string> {
+  const { checked, conflicts, isLacking, signed } = compared;
+  // A newer checkpoint from the backup would hide from the bot that another history was signed here.
+  if (conflicts)
+    return `The checkpoints in ${directory} do not match the backup's log. They stay, and none was added.\n`;
+  const added = isLacking ? await addCheckpoints(directory, await readBackup(input.bytes())) : 0;
+  const lost = signed - checked.header.entries;
+  const old = `The checkpoints show that the log had at least ${counted(lost, "entry", "entries")} more than the backup.\n`;
+  return `Added ${counted(added, "checkpoint", "checkpoints")} to ${directory}\n${lost > 0 ? old : ""}`;
+}

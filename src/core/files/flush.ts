@@ -1,0 +1,14 @@
+// Waits until a file's content, or a directory's names, are on the disk.
+import { closeSync, fsyncSync, openSync, statSync } from "node:fs";
+
+export function flushToDisk(path: string): void {
+  const isDirectory = statSync(path).isDirectory();
+  // Windows flushes only what is open for writing, and so no directory.
+  if (isDirectory && process.platform === "win32") return;
+  const handle = openSync(path, isDirectory ? "r" : "r+");
+  try {
+    fsyncSync(handle);
+  } finally {
+    closeSync(handle);
+  }
+}

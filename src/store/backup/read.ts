@@ -1,0 +1,106 @@
+// Reads a backup as a stream, and checks its version, the shape of each row and its checksum.
+import { createHash } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
+import { isJsonObject, type Json, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { migrations } from "../migrations/index.ts";
+import type { SqlValue } from "../worker-messages.ts";
+import { type Backup, BackupRefused, damaged, formatVersion, type Header, type Item } from "./format.ts";
+import { type Schema, schemaAfter, type TableShape } from "./schema.ts";
+import { truncated, unpack } from "./unpack.ts";
+
+/** Reads only the header at once. Throws `BackupRefused`, and so do the items. */
+export async function readBackup(bytes: AsyncIterable<Uint8Array>): Promise<Backup> {
+  const values = valuesIn(bytes);
+  try {
+    const { value: first } = await values.next();
+    if (!isJsonObject(first)) throw truncated();
+    const schema = schemaOf(first);
+    return { header: headerOf(first), schema, items: itemsIn(values, schema) };
+  } catch (error) {
+    await values.return(null);
+    throw error;
+  }
+}
+
+/** Each line but the checksum. */
+async function* valuesIn(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Json, null> {
+  const hash = createHash("sha256");
+  let isWhole = false;
+  for await (const lines of unpack(bytes))
+    for (const line of lines) {
+      if (isWhole) throw damaged("it goes on after its end.");
+      isWhole = line.startsWith('{"sha256":');
+      if (isWhole && textAt(parse(line), "sha256") !== hash.digest("hex")) throw damaged("its checksum differs.");
+      if (isWhole) continue;
+      hash.update(`${line}\n`);
+      yield parse(line);
+    }
+  if (!isWhole) throw truncated();
+  return null;
+}
+
+function parse(line: string): Json {
+  try {
+    return JSON.parse(line) as Json;
+  } catch {
+    throw damaged("a line is not JSON.");
+  }
+}
+
+function schemaOf(first: JsonObject): Schema {
+  const names = listAt(first, "migrations").map(String);
+  const known = migrations.map(({ name }) => name);
+  if (numberAt(first, 0, "formatVersion") > formatVersion || names.some((name) => !known.includes(name)))
+    throw new BackupRefused(
+      `The backup is of a newer version: Countersign ${programOf(first)} wrote it.`,
+      "Use that version, or a later one.",
+    );
+  if (names.length === 0 || !isDeepStrictEqual(names, known.slice(0, names.length)))
+    throw damaged("it does not name the version of its tables.");
+  return schemaAfter(names);
+}
+
+/** It is printed, so it keeps only the characters of a version. */
+const programOf = (first: JsonObject): string =>
+  textAt(first, "program")
+    .replace(/[^\w.+-]/g, "")
+    .slice(0, 60);
+
+function headerOf(first: JsonObject): Header {
+  const [takenAt, entries] = [numberAt(first, Number.NaN, "takenAt"), numberAt(first, Number.NaN, "entries")];
+  if (Number.isNaN(new Date(takenAt).getTime()) || !Number.isSafeInteger(entries))
+    throw damaged("its header is incomplete.");
+  return {
+    program: programOf(first),
+    takenAt,
+    entries,
+    head: textAt(first, "head"),
+    key: textAt(first, "key"),
+    checkpoint: textAt(first, "checkpoint"),
+  };
+}
+
+/** Names of tables and columns come from the program's own migrations, never from the file. */
+async function* itemsIn(values: AsyncIterable<Json>, { tables }: Schema): AsyncGenerator<Item> {
+  let table: TableShape | undefined;
+  for await (const value of values) {
+    if (Array.isArray(value) && table !== undefined) yield { kind: "row", table, row: rowOf(table, value) };
+    else if (textAt(value, "checkpoint") !== "") yield { kind: "checkpoint", note: textAt(value, "checkpoint") };
+    else {
+      table = tables.find(({ name, columns }) => isDeepStrictEqual(value, { table: name, columns }));
+      if (table === undefined) throw damaged("it has a table that its version does not have.");
+    }
+  }
+}
+
+function rowOf({ name, columns }: TableShape, values: readonly Json[]): Record<string, SqlValue> {
+  const wrong = () => damaged(`a row does not fit the table ${name}.`);
+  if (values.length !== columns.length) throw wrong();
+  const row: Record<string, SqlValue> = {};
+  for (const [index, column] of columns.entries()) {
+    const value = values[index];
+    if (value !== null && typeof value !== "string" && typeof value !== "number") throw wrong();
+    row[column] = value;
+  }
+  return row;
+}

@@ -1,0 +1,45 @@
+// Says which rows a restore writes: none of a process's state, and the setting `restored` among the rest.
+import type { Row } from "../worker-messages.ts";
+import type { Backup } from "./format.ts";
+import type { Schema, TableShape } from "./schema.ts";
+
+/** Leases belong to a process. A sign-in link and a grant's token work once, and may have been used since. */
+const transientTables: readonly string[] = ["leases", "sign_ins", "grant_tokens"];
+
+export const isBackedUp = ({ name }: TableShape): boolean => !transientTables.includes(name);
+
+export interface TableRow {
+  readonly table: TableShape;
+  readonly row: Row;
+}
+
+/** What takes the place of a store. If `rows` throws, the store stays as it was. */
+export interface Replacement {
+  readonly schema: Schema;
+  readonly rows: AsyncIterable<TableRow>;
+  readonly now: number;
+}
+
+/** The setting is one of the rows, so no store can hold the data without it. */
+export function replacementFrom(backup: Backup, { id, at }: { readonly id: string; readonly at: number }): Replacement {
+  const { takenAt, entries, head } = backup.header;
+  return { schema: backup.schema, rows: rowsOf(backup, JSON.stringify({ id, at, takenAt, entries, head })), now: at };
+}
+
+async function* rowsOf({ schema, items }: Backup, restored: string): AsyncGenerator<TableRow> {
+  for await (const item of items) {
+    if (item.kind !== "row" || !isBackedUp(item.table)) continue;
+    if (item.table.name === "settings" && item.row.name === "restored") continue;
+    yield { table: item.table, row: unclaimed(item) };
+  }
+  const settings = schema.tables.find(({ name }) => name === "settings");
+  if (settings === undefined) throw new Error("the store has no table of settings");
+  yield { table: settings, row: { name: "restored", value: restored } };
+}
+
+function unclaimed({ table, row }: TableRow): Row {
+  if (typeof row.claimed_until !== "number" || row.claimed_until === 0) return row;
+  // An expired claim tells the next sender that the message may have reached Slack.
+  if (table.name === "outbox") return { ...row, claimed_until: 1 };
+  return { ...row, claimed_by: null, claimed_until: 0 };
+}

@@ -1,0 +1,89 @@
+// Unpacks the bytes of a backup into lines, and names the cause if they are something else or were mangled.
+import { pipeline, Readable } from "node:stream";
+import { StringDecoder } from "node:string_decoder";
+import { createGunzip } from "node:zlib";
+import { BackupRefused, damaged, formatName } from "./format.ts";
+
+const opening = `{"format":"${formatName}",`;
+const gzipMagic = "1f8b";
+/** Enough to hold the header, and some line feeds by chance. */
+const sampleBytes = 4_096;
+/** No row comes near it. */
+const maxLineLength = 64 * 1024 * 1024;
+
+export const truncated = (): BackupRefused =>
+  new BackupRefused(
+    "The backup is truncated: its end is missing.",
+    "The command that wrote or copied it did not finish. Copy it again, or use another backup.",
+  );
+
+const notABackup = (): BackupRefused =>
+  new BackupRefused(
+    "This is not a backup of Countersign.",
+    "Name a file that countersign backup wrote. Decrypt it first, if you encrypted it.",
+  );
+
+/** Yields the lines of each chunk together. */
+export async function* unpack(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<readonly string[]> {
+  const packed = Readable.from(checkingStart(bytes), { objectMode: false });
+  const decoder = new StringDecoder("utf8");
+  let open = "";
+  let isBackup = false;
+  try {
+    for await (const chunk of pipeline(packed, createGunzip(), () => undefined)) {
+      const [first = "", ...others] = decoder.write(chunk as Buffer).split("\n");
+      const lines = [open + first, ...others];
+      if (!isBackup && !opening.startsWith(lines[0]?.slice(0, opening.length) ?? "")) throw notABackup();
+      open = lines.pop() ?? "";
+      isBackup ||= lines.length > 0;
+      if (open.length > maxLineLength) throw damaged("a line does not end.");
+      yield lines;
+    }
+  } catch (error) {
+    const { code = "" } = error as NodeJS.ErrnoException;
+    if (code === "Z_BUF_ERROR") throw truncated();
+    throw code.startsWith("Z_") ? damaged("it can't be unpacked.") : error;
+  }
+  if (open !== "") throw truncated();
+}
+
+async function* checkingStart(bytes: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let start: Buffer | null = Buffer.alloc(0);
+  for await (const chunk of bytes) {
+    if (start === null) {
+      yield chunk;
+      continue;
+    }
+    start = Buffer.concat([start, chunk]);
+    if (start.length < sampleBytes) continue;
+    yield requireGzip(start);
+    start = null;
+  }
+  if (start !== null) yield requireGzip(start);
+}
+
+function requireGzip(start: Buffer): Buffer {
+  const hex = start.toString("hex", 0, 8);
+  const text = start.toString("latin1");
+  if (start.length === 0)
+    throw new BackupRefused("The backup is empty.", "With kubectl exec, pass -i so that the pod gets the input.");
+  if (hex.startsWith(gzipMagic) && hasOnlyCrlf(text))
+    throw new BackupRefused(
+      "The backup passed through a terminal or a transfer as text, which changed its line ends.",
+      "Take or copy it again. Use kubectl exec without -t.",
+    );
+  if (hex.startsWith(gzipMagic) || hex === "1f") return start;
+  // The first byte of gzip, after a byte order mark or before a second byte that was decoded as text.
+  if (/^(fffe1f00|feff001f|efbbbf1f|1f(3f|[c-e]))/.test(hex))
+    throw new BackupRefused(
+      "The backup was converted to text, as > and | do in PowerShell before 7.4. That can't be undone.",
+      "Take or copy it again, in cmd.exe or PowerShell 7.4.",
+    );
+  if (text.startsWith(opening)) throw new BackupRefused("The backup was unpacked.", "Pack it again with gzip.");
+  throw notABackup();
+}
+
+/** By chance, one line feed in 256 follows a carriage return. */
+function hasOnlyCrlf(text: string): boolean {
+  return text.split("\r\n").length > 4 && !/(?<!\r)\n/.test(text);
+}
