@@ -2,11 +2,12 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { stringify } from "yaml";
 import { at, type Json, listAt, mapAt, textAt } from "../../src/core/json/json.ts";
 import { hasAnchor } from "../docs/headings.ts";
+import { findPrometheus } from "../integrations/prometheus/server.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { type KubeDocument, named, openChart, release, secretsFor } from "./chart.ts";
 import { allows } from "./network-policy.ts";
@@ -148,5 +149,6 @@ test("Prometheus alerts for an old backup, for none at all, and for missing metr
   const cwd = temporaryDirectory(t);
   writeFileSync(join(cwd, "rules.yaml"), stringify(rules));
   writeFileSync(join(cwd, "cases.yaml"), stringify({ rule_files: ["rules.yaml"], tests }));
-  assert.match(execFileSync("promtool", ["test", "rules", "cases.yaml"], { cwd, encoding: "utf8" }), /SUCCESS/);
+  const promtool = join(dirname(findPrometheus(process.env)), "promtool");
+  assert.match(execFileSync(promtool, ["test", "rules", "cases.yaml"], { cwd, encoding: "utf8" }), /SUCCESS/);
 });
