@@ -1,5 +1,6 @@
 // Broadcasts workspace changes to listeners: the page, waiting tests and the file on disk.
 import type { Message, ViewRecord } from "./records.ts";
+import { afterRunningFor } from "./running-time.ts";
 
 export type Change =
   | { readonly kind: "message"; readonly message: Message }
@@ -55,15 +56,15 @@ export function makeHub(): Hub {
         };
         const deaf = listen(look);
         const beat = setInterval(look, 100);
-        const timer = setTimeout(() => {
+        const cancel = afterRunningFor(timeoutMs, () => {
           stop();
           const instead = describeLast(last.message) + describeLast(last.modal);
           reject(new Error(`${what} did not come within ${timeoutMs} ms${instead}`));
-        }, timeoutMs);
+        });
         const stop = (): void => {
           deaf();
           clearInterval(beat);
-          clearTimeout(timer);
+          cancel();
         };
       }),
   };

@@ -1,5 +1,6 @@
 // Waits for a condition of the real cluster, asking again and again until it holds or a deadline passes.
 import { setTimeout as pause } from "node:timers/promises";
+import { runningMs } from "../../demo/slack/running-time.ts";
 
 export type WaitOptions = {
   /** What is waited for, in words, for the message when it never comes. */
@@ -15,7 +16,7 @@ export type WaitOptions = {
  * the cause when the deadline passes. A real cluster cannot be stepped, so this asks the real clock.
  */
 export async function until<Answer>(waitLimit: WaitOptions, ask: () => Promise<Answer | undefined>): Promise<Answer> {
-  const deadline = performance.now() + waitLimit.withinMs;
+  const deadline = runningMs() + waitLimit.withinMs;
   let last: unknown;
   for (;;) {
     const reason = waitLimit.hopeless?.();
@@ -26,7 +27,7 @@ export async function until<Answer>(waitLimit: WaitOptions, ask: () => Promise<A
     } catch (error) {
       last = error;
     }
-    if (performance.now() > deadline) {
+    if (runningMs() > deadline) {
       const detail = last instanceof Error ? ` (last: ${last.message})` : "";
       throw new Error(`${waitLimit.what}: not within ${waitLimit.withinMs / 1000} s${detail}`, { cause: last });
     }

@@ -3,6 +3,7 @@
 import { taskLine } from "../../demo/say/text.ts";
 import { isObj } from "../../demo/slack/read.ts";
 import type { Message } from "../../demo/slack/records.ts";
+import { runningMs } from "../../demo/slack/running-time.ts";
 import { longPause } from "./pause.ts";
 import { type BotEnv, ben } from "./test-env.ts";
 
@@ -48,9 +49,9 @@ export async function sendCommandUntilSettled(
   text: string,
   stillUnderWay: RegExp,
 ): Promise<string> {
-  const giveUpAt = Date.now() + 60_000;
+  const giveUpAt = runningMs() + 60_000;
   let answer = await sendCommand(testEnv, user, text);
-  for (; stillUnderWay.test(answer) && Date.now() < giveUpAt; answer = await sendCommand(testEnv, user, text))
+  for (; stillUnderWay.test(answer) && runningMs() < giveUpAt; answer = await sendCommand(testEnv, user, text))
     await longPause();
   return answer;
 }

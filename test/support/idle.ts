@@ -1,4 +1,5 @@
 // Waits until the bot has caught up with all that a test has done.
+import { runningMs } from "../../demo/slack/running-time.ts";
 import type { Clock } from "../../src/core/ports/clock.ts";
 import type { WorkerClient } from "../../src/store/worker-client.ts";
 import { longPause } from "./pause.ts";
@@ -18,9 +19,9 @@ const dueMessages = `SELECT channel FROM outbox WHERE dropped IS NULL AND json_e
 
 /** `running` gives null while there is no bot. Throws after a minute, and names what is left. */
 export async function untilIdle(running: () => RunningBot | null): Promise<void> {
-  const giveUpAt = performance.now() + withinMs;
+  const giveUpAt = runningMs() + withinMs;
   for (let left = await workLeft(running()); left.length > 0; left = await workLeft(running())) {
-    if (performance.now() > giveUpAt) throw new Error(`the bot did not become idle: ${left.join(", ")}`);
+    if (runningMs() > giveUpAt) throw new Error(`the bot did not become idle: ${left.join(", ")}`);
     await longPause();
   }
 }

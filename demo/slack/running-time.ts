@@ -1,0 +1,23 @@
+// Measures time without the part in which this process waits for a CPU, so that a test's wait is as long on a busy machine.
+import { existsSync, readFileSync } from "node:fs";
+import { clearTimeout, setTimeout } from "node:timers";
+
+/** Linux only. Its second field is the main thread's time in the run queue, in nanoseconds. */
+const schedulerStats = "/proc/self/schedstat";
+
+export function runningMs(): number {
+  const waitedNs = existsSync(schedulerStats) ? Number(readFileSync(schedulerStats, "utf8").split(" ")[1]) : 0;
+  return performance.now() - waitedNs / 1e6;
+}
+
+/** The timer keeps no process alive. The returned function cancels it. */
+export function afterRunningFor(ms: number, run: () => void): () => void {
+  const dueAt = runningMs() + ms;
+  const onDue = (): void => {
+    const leftMs = dueAt - runningMs();
+    if (leftMs >= 1) timer = setTimeout(onDue, leftMs).unref();
+    else run();
+  };
+  let timer = setTimeout(onDue, ms).unref();
+  return () => clearTimeout(timer);
+}
