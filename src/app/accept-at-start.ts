@@ -1,4 +1,4 @@
-// Accepts settings without approval, in three cases: the first start, an upgrade's first start, and `accept-policy`.
+// Accepts settings without approval, in three cases: the first start, an upgrade's first start, and `accept policy`.
 import { rename } from "node:fs/promises";
 import { isIncomplete, lacksNewlyCovered, newlyCoveredParts } from "../config/earlier-parts.ts";
 import type { LoadContext } from "../config/load.ts";
@@ -23,7 +23,8 @@ export interface Starting {
   readonly context: LoadContext;
   /** The configuration file as it was read at start. */
   readonly config: Config;
-  readonly auditChannel: string;
+  /** null: only the audit log gets the record. */
+  readonly auditChannel: string | null;
   /** Runs in the transaction that accepts an installation's first policy, so exactly once. */
   readonly onFirstStart?: (tx: Tx) => Promise<void>;
 }
@@ -87,5 +88,6 @@ async function accept(
 }
 
 async function recordLoaded(tx: Tx, { auditChannel }: Starting, details: JsonObject): Promise<void> {
-  await appendAudit(tx, plainEvent("policy.loaded", { actor: null, details }), auditChannel);
+  const event = plainEvent("policy.loaded", { actor: null, details });
+  await (auditChannel === null ? tx.audit.append(event) : appendAudit(tx, event, auditChannel));
 }

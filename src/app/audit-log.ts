@@ -1,4 +1,5 @@
 // Opens the store and its audit log, verifies the log against the checkpoint store, and starts signing checkpoints.
+
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { fileAcceptance } from "../audit/acceptance.ts";
@@ -7,6 +8,7 @@ import { type CheckpointStore, directoryCheckpointStore } from "../audit/checkpo
 import { Checkpointer } from "../audit/checkpointer.ts";
 import type { Signer } from "../audit/note.ts";
 import { openSigner, setPublicHalfAside } from "../audit/signer.ts";
+import type { Config } from "../core/config/config.ts";
 import {
   acceptedKeys,
   firstKeys,
@@ -25,15 +27,23 @@ import { hasRequests } from "../store/offline.ts";
 import { openStore } from "../store/open.ts";
 import type { AuditLoss } from "../store/store-on.ts";
 import type { AppContext } from "./base.ts";
+import { Restores } from "./restores.ts";
 import { headOfRightStore } from "./store-check.ts";
+import { storedAuditChannel } from "./stored-policy.ts";
 
 export interface OpenedAuditLog {
   readonly store: Store;
   readonly signer: Signer;
   readonly checkpointStore: CheckpointStore;
+  readonly restores: Restores;
   /** The time of the newest audit record from before this start; 0 if there was none. */
   readonly newestAt: number;
 }
+
+export type AuditLogContext = Pick<AppContext, "config" | "clock" | "log" | "notifier" | "closing" | "database">;
+
+export const acceptLogFile = ({ dataDirectory }: Pick<Config, "dataDirectory">): string =>
+  join(dataDirectory, "accept-log");
 
 /** Throws if the history is in another store, or if a key that this store was written with is lost. */
 export async function openAuditLog({
@@ -43,7 +53,7 @@ export async function openAuditLog({
   notifier,
   closing,
   database,
-}: AppContext): Promise<OpenedAuditLog> {
+}: AuditLogContext): Promise<OpenedAuditLog> {
   const directory = config.dataDirectory;
   const folder = join(directory, "keys");
   if ((await headOfRightStore({ config, database, log })) !== null) {
@@ -55,6 +65,9 @@ export async function openAuditLog({
   const store = await (database === null ? openStore({ ...how, log }) : database.open(how));
   closing.add(() => store.close());
   const newestAt = (await store.audit.head())?.at ?? 0;
+  const restores = new Restores({ store, clock, auditChannel: (tx) => storedAuditChannel(tx, config) });
+  // The log says that it was restored before it says anything else.
+  await restores.refresh();
   const accepted = acceptedKeys(directory);
   if (accepted.includes("audit.pem")) setPublicHalfAside(folder, clock.now());
   const signedBy = await store.settings.get("signing-key-id");
@@ -62,7 +75,7 @@ export async function openAuditLog({
   // Created before anything is recorded, so that a store with records always has all its keys.
   loadOrCreateKey(directory, "secret-tags.key", randomBytes);
   if (accepted.length > 0) await recordNewKeys(store, directory, accepted);
-  return { store, signer, checkpointStore: directoryCheckpointStore(config.audit.checkpoints), newestAt };
+  return { store, signer, checkpointStore: directoryCheckpointStore(config.audit.checkpoints), restores, newestAt };
 }
 
 /** Writes the admin's acceptance of new keys to the audit log. The acceptance works once. */
@@ -73,16 +86,26 @@ async function recordNewKeys(store: Store, directory: string, names: readonly Ke
   useUpAcceptance(directory);
 }
 
+/** With a null channel, no checkpoint is posted. */
+export function makeCheckpointer(
+  { config, clock, log }: AuditLogContext,
+  { store, signer, checkpointStore, restores }: OpenedAuditLog,
+  channel: string | null,
+): Checkpointer {
+  const acceptance = fileAcceptance({ file: acceptLogFile(config), checkpointStore, clock, restores });
+  const tell = async (note: string, size: number): Promise<void> =>
+    channel === null ? undefined : postCheckpoint(store, channel, { note, size });
+  return new Checkpointer({ store, signer, checkpointStore, acceptance, clock, log, tell });
+}
+
 /** Resolves when the whole log was verified against the checkpoint store's last checkpoint. */
 export async function startCheckpoints(
   base: AppContext,
-  { store, signer, checkpointStore }: OpenedAuditLog,
+  opened: OpenedAuditLog,
   channel: string,
 ): Promise<Checkpointer> {
-  const { config, clock, log, notifier, closing } = base;
-  const acceptance = fileAcceptance({ file: join(config.dataDirectory, "accept-log"), checkpointStore, clock });
-  const tell = (note: string, size: number): Promise<void> => postCheckpoint(store, channel, { note, size });
-  const checkpointer = new Checkpointer({ store, signer, checkpointStore, acceptance, clock, log, tell });
+  const { notifier, closing } = base;
+  const checkpointer = makeCheckpointer(base, opened, channel);
   notifier.listen(({ audit, loss }) => {
     if (loss !== undefined) checkpointer.doubt(loss);
     if (audit > 0) checkpointer.appended(audit);

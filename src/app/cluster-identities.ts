@@ -1,7 +1,7 @@
 // Holds each cluster's name to the cluster that was accepted under it, and records when another one answers.
 import { rename } from "node:fs/promises";
 import type { Config } from "../core/config/config.ts";
-import { acceptClusterLine, formatReplaced, namesOfUid, replacedBy } from "../core/policy/replaced-cluster.ts";
+import { acceptClusterCommand, formatReplaced, namesOfUid, replacedBy } from "../core/policy/replaced-cluster.ts";
 import type { Store, Tx } from "../core/ports/store.ts";
 import {
   type ClusterIdentities,
@@ -119,6 +119,6 @@ function replacedRefusal(replaced: ReplacedCluster): Refusal {
 
 function replacedEvent(replaced: ReplacedCluster) {
   const { cluster, answered: uid, accepted } = replaced;
-  const accept = `to accept it, type \`/ops policy apply because …\`; if nobody can approve it, write "${acceptClusterLine(replaced)}" into accept-policy in the data directory and restart the bot`;
+  const accept = `to accept it, type \`/ops policy apply because …\`; if nobody can approve it, run \`${acceptClusterCommand(replaced)}\``;
   return plainEvent("cluster.replaced", { actor: null, details: { cluster, uid, accepted: accepted || null, accept } });
 }

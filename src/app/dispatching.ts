@@ -126,7 +126,11 @@ export async function openDispatch(
       },
       audit: auditView({ store: record.store, checkpointStore: record.checkpointStore, verifier: record.signer }),
       checkChangesAllowed,
-      checkAuditWritable: () => checkpointer.refusal(),
+      // A restored log is intact, and signed once it is accepted. Until then, grants must still end.
+      checkAuditWritable: () =>
+        record.restores.waiting() !== null && checkpointer.mismatch()?.kind === "forked"
+          ? null
+          : checkpointer.refusal(),
       health: operations.health,
       spans: operations.spans,
     },

@@ -25,6 +25,7 @@ export async function listenForCommandLine(
     kind: "kept",
     why: "The bot is still starting: try again in a moment.",
   });
+  let takeSettings = async (): Promise<void> => undefined;
   const control = await listenForControl({
     path: controlPath(config.dataDirectory),
     log,
@@ -35,6 +36,7 @@ export async function listenForCommandLine(
         records: ((await store.audit.head())?.seq ?? -1) + 1,
         backlog: await store.outbox.backlog(),
         sealed: checkpointer.logRefusal()?.message ?? null,
+        mismatch: checkpointer.mismatch(),
         changesStopped: stoppedBy(health.parts()),
       }),
       auditLines: () => exportLines(store),
@@ -43,10 +45,19 @@ export async function listenForCommandLine(
         return signed === null ? null : { ...signed, key: vkeyOf(signer) };
       },
       prunable: () => prunable(),
+      takeAcceptances: async () => {
+        // A round that is under way may have looked for the file already.
+        await checkpointer.check();
+        await checkpointer.check();
+        await takeSettings();
+      },
     },
   });
   closing.add(() => control.close());
   return {
+    setAcceptance: (take) => {
+      takeSettings = take;
+    },
     setPruning: (pruning) => {
       prunable = () => pruning.previewPruning();
     },
@@ -54,6 +65,8 @@ export async function listenForCommandLine(
 }
 
 export interface CommandLine {
+  /** Connects what applies an accepted policy or cluster without a restart. */
+  setAcceptance(take: () => Promise<void>): void;
   /** Connects the pruner, so that the command line can ask what would be pruned. */
   setPruning(pruning: Pick<Pruning, "previewPruning">): void;
 }

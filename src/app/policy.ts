@@ -1,9 +1,11 @@
 // Keeps the last approved policy and settings in force, whatever the configuration file says.
+
 import { areSameParts, isSamePolicy } from "../config/approved-sections.ts";
 import { lacksNewlyCovered } from "../config/earlier-parts.ts";
 import { isConfigErrors } from "../config/load.ts";
 import { type ConfigErrors, renderConfigErrors } from "../config/problem.ts";
 import type { Config } from "../core/config/config.ts";
+import { acceptCommand } from "../core/files/accept-command.ts";
 import type { Digest } from "../core/json/digest.ts";
 import type { JsonObject } from "../core/json/json.ts";
 import { differingSections } from "../core/policy/policy-sections.ts";
@@ -16,7 +18,15 @@ import { plainEvent } from "../dispatch/audit-events.ts";
 import { acceptAtStart, type Starting } from "./accept-at-start.ts";
 import { configDifferences } from "./file-differs.ts";
 import { checkRestartNeeded } from "./needs-restart.ts";
-import { acceptLine, acceptText, readAccepted, wholeSource, withAccepted } from "./stored-policy.ts";
+import {
+  acceptLine,
+  acceptText,
+  acceptValue,
+  readAccepted,
+  readAcceptFile,
+  wholeSource,
+  withAccepted,
+} from "./stored-policy.ts";
 
 export interface AcceptedPolicy {
   /** The most recently accepted configuration. */
@@ -29,11 +39,14 @@ export interface AcceptedPolicy {
   readonly file: Omit<PolicyFile, "replacedClusters">;
   /** Reads what is stored again, after a request changed it. */
   refresh(): Promise<void>;
+  /** Stores the file's settings as accepted, if `accept-policy` names them and this process can open them. */
+  takeAcceptance(): Promise<void>;
   /** Reads the file, and announces once for each changed policy that it is waiting for approval. Logs a file's errors. */
   look(): Promise<void>;
 }
 
 export interface AcceptedPolicySettings extends Starting {
+  readonly auditChannel: string;
   /** The configuration with which Slack and tracing were opened. Another replica may have changed it since. */
   readonly started?: Config;
   /** Reads the file again. */
@@ -46,7 +59,7 @@ export interface AcceptedPolicySettings extends Starting {
 
 /**
  * Accepts an installation's first policy as it is. After that the file is only a proposal: the accepted policy stays in
- * force until `policy apply` is approved, or the machine's admin writes the new digest into `accept-policy`.
+ * force until `policy apply` is approved, or the machine's admin runs `countersign accept policy`.
  * Throws if the accepted policy no longer works with the file.
  */
 export async function openPolicy(settings: AcceptedPolicySettings): Promise<AcceptedPolicy> {
@@ -74,6 +87,12 @@ export async function openPolicy(settings: AcceptedPolicySettings): Promise<Acce
     async refresh() {
       accepted = (await readAccepted(settings.store)) ?? accepted;
       config = withAccepted(settings.config, accepted, settings.context);
+    },
+    async takeAcceptance() {
+      const line = await readAcceptFile(settings.config);
+      const read = line === "" ? null : await offered();
+      if (read === null || "kind" in read || line !== acceptLine(read.policy.digest)) return;
+      await acceptAtStart({ ...settings, config: read });
     },
     async look() {
       const read = await offered();
@@ -134,7 +153,7 @@ async function recordOffered(
     policy: of.offered,
     inForce: of.inForce.policy.digest,
     sections: differingSections(of.inForce.policySource, of.source),
-    accept: `to apply it, type \`/ops policy apply because …\`; if nobody can approve it, write "${acceptLine(of.offered)}" into accept-policy in the data directory and restart the bot`,
+    accept: `to apply it, type \`/ops policy apply because …\`; if nobody can approve it, run \`${acceptCommand(`policy ${acceptValue(of.offered)}`)}\``,
   };
   await appendAudit(tx, plainEvent("policy.offered", { actor: null, details }), settings.auditChannel);
 }

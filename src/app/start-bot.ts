@@ -10,6 +10,7 @@ import type { Store } from "../core/ports/store.ts";
 import type { Refusal } from "../core/refusal.ts";
 import { localClock } from "../core/time/system-clock.ts";
 import { guardedStore } from "../dispatch/privacy/guarded-store.ts";
+import { resetAfterRestore } from "../dispatch/restore/reset.ts";
 import { connectSlack } from "../integrations/slack/connect.ts";
 import { slackPath } from "../integrations/slack/http-receiver.ts";
 import { openAuditLog, recordStart, recordStop, startCheckpoints } from "./audit-log.ts";
@@ -193,11 +194,18 @@ async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
     await configureFeatures();
     if (policy.restartRefusal() !== null) start.whenIdle();
   };
-  const again = { links: identity.readLinks, settings: accepted };
+  const settings = async (): Promise<void> => {
+    const wasWaiting = record.restores.waiting() !== null;
+    await Promise.all([record.restores.refresh(), accepted()]);
+    // The replica that accepted the restore has accepted the log too.
+    if (wasWaiting && record.restores.waiting() === null) void checkpointer.check();
+  };
+  const again = { links: identity.readLinks, settings };
   const others =
     base.database === null ? noReplicaSync : await startReplicaSync({ ...base, store: record.store, again });
   base.closing.add(() => others.stop());
   const refusing: ChangeBlockers = {
+    restore: () => record.restores.refusal(),
     record: () => checkpointer.logRefusal(),
     checkpoints: () => checkpointer.savingRefusal(),
     clock: opening.clockWatch.refusal,
@@ -216,6 +224,13 @@ async function openBot(base: AppContext, opening: Opening): Promise<BotRun> {
   };
   const { dispatch, clusters } = await openDispatch(base, opened);
   ends = dispatch;
+  await record.restores.resetWith(() => resetAfterRestore(dispatch.handling.deps).then(identity.readLinks));
+  opening.commandLine.setAcceptance(async () => {
+    await policy.takeAcceptance();
+    await acceptedClusters.start(new Map());
+    await accepted();
+    await operations.checkAgain();
+  });
   await dispatch.start();
   base.closing.add(() => dispatch.stop());
   const pruning = openPruning(base, {

@@ -1,16 +1,17 @@
 // Reads the accepted settings from the store, and builds the configuration that they give beside the file.
-import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { lineIn } from "../audit/acceptance.ts";
 import { mergeParts, normalizeApprovedParts } from "../config/approved-sections.ts";
 import { completeApprovedParts, isIncomplete, lacksNewlyCovered, newlyCoveredParts } from "../config/earlier-parts.ts";
 import { isConfigErrors, type LoadContext, withPolicy } from "../config/load.ts";
 import { renderConfigErrors } from "../config/problem.ts";
 import type { Config } from "../core/config/config.ts";
+import { acceptCommand, acceptCommandWhileDown } from "../core/files/accept-command.ts";
 import type { Digest } from "../core/json/digest.ts";
 import { isJsonObject, type Json, type JsonObject, mapAt, numberAt, textAt } from "../core/json/json.ts";
 import { differingSections } from "../core/policy/policy-sections.ts";
 import type { Store } from "../core/ports/store.ts";
-import { copiedLine } from "../core/text/decode-text.ts";
+import { loadContext } from "./load-context.ts";
 
 export interface Accepted {
   readonly digest: Digest;
@@ -66,26 +67,31 @@ export async function configAtStart(store: Store, file: Config, context: LoadCon
 
 export const acceptFile = (config: Pick<Config, "dataDirectory">): string =>
   join(config.dataDirectory, "accept-policy");
-/** Uses the whole digest: the file's author could craft two versions that share the twelve digits that people see. */
-export const acceptLine = (digest: Digest): string => `accept ${digest.replace("sha256:", "")}`;
+/** The whole digest: the file's author could craft two versions that share the twelve digits that people see. */
+export const acceptValue = (digest: Digest): string => digest.replace("sha256:", "");
+export const acceptLine = (digest: Digest): string => `accept ${acceptValue(digest)}`;
 
 /** "" if there is no such file. */
-export async function readAcceptFile(config: Pick<Config, "dataDirectory">): Promise<string> {
-  const file = acceptFile(config);
-  const bytes = await readFile(file).catch((error: unknown) => {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return null;
-    throw error;
-  });
-  return bytes === null ? "" : copiedLine(bytes, file);
-}
+export const readAcceptFile = (config: Pick<Config, "dataDirectory">): Promise<string> => lineIn(acceptFile(config));
 
 /** Instructions for putting the file in force. */
-export function acceptText(file: Config): string {
-  return `To apply the file, type in Slack: \`/ops policy apply because …\`. If nobody can approve it, write "${acceptLine(file.policy.digest)}" into ${acceptFile(file)} and restart the bot.`;
+export function acceptText({ policy }: Config): string {
+  return `To apply the file, type in Slack: \`/ops policy apply because …\`. If nobody can approve it, run \`${acceptCommand(`policy ${acceptValue(policy.digest)}`)}\`.`;
 }
 
-function acceptHint(file: Config): string {
-  return `Restore what the error names. Or accept the file as it is: write "${acceptLine(file.policy.digest)}" into ${acceptFile(file)} and restart the bot.`;
+function acceptHint({ policy }: Config): string {
+  return `Restore what the error names. Or accept the file as it is: run ${acceptCommandWhileDown(`policy ${acceptValue(policy.digest)}`)}.`;
+}
+
+/** The id of the accepted audit channel, without asking Slack; null if no bot has looked it up yet. */
+export async function storedAuditChannel(
+  from: Parameters<typeof readAccepted>[0],
+  file: Config,
+): Promise<string | null> {
+  const accepted = await readAccepted(from);
+  const config = accepted === null ? file : withPolicy(file, wholeSource(accepted, file.file), loadContext);
+  const name = (isConfigErrors(config) ? file : config).channels.audit;
+  return textAt(await from.settings.get("channel-ids"), name) || (/^[CG][A-Z0-9]+$/.test(name) ? name : null);
 }
 
 /** What the admin can do if the accepted configuration does not open; null if it equals the file. */

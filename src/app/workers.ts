@@ -1,6 +1,8 @@
 // Starts the background workers: the outbox sender and the job runner.
+
 import type { Jobs } from "../core/ports/jobs.ts";
 import { isOutdatedAsk } from "../dispatch/request/outdated-asks.ts";
+import { heldAfterRestore } from "../dispatch/restore/jobs.ts";
 import type { Pace } from "../integrations/slack/outbox/pace.ts";
 import { startOutbox } from "../integrations/slack/outbox/run.ts";
 import type { OutboxStore } from "../integrations/slack/outbox/sender.ts";
@@ -49,6 +51,7 @@ export function startWorkers(
   const outbox = startOutbox(workspace.reached, marks, lease, { pace, joins, isAlone: database === null });
   closing.add(() => outbox.stop());
   notifier.listen(({ messages = [], loss }) => (loss === undefined ? outbox.told(messages) : outbox.forget()));
-  const handlers = { ...operations.tracedJobs(dispatch.jobs), prune: pruning.job };
+  const all = { ...operations.tracedJobs(dispatch.jobs), prune: pruning.job };
+  const handlers = heldAfterRestore(all, record.restores, clock);
   return startJobs(base, { store, handlers, waits: dispatch.waits, queue, isAlone: database === null });
 }

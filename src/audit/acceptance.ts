@@ -1,7 +1,9 @@
-// Lets an admin accept an audit log that does not match its checkpoints, by writing one line to a file.
+// Lets an admin accept an audit log that does not match its checkpoints, or a restore, by one line in a file.
 import { hash } from "node:crypto";
 import { readFile, rename } from "node:fs/promises";
+import { acceptCommand } from "../core/files/accept-command.ts";
 import type { Clock } from "../core/ports/clock.ts";
+import { type LogLoss, restoreHint, type StoreRestore } from "../core/records/store-restore.ts";
 import { copiedLine } from "../core/text/decode-text.ts";
 import type { CheckpointStore } from "./checkpoint-store.ts";
 
@@ -9,35 +11,81 @@ export interface Acceptance {
   /** The instructions for the admin. */
   hint(why: string): string;
   /**
-   * If the file names exactly this reason: sets the old checkpoints aside, consumes the file, and returns their new
-   * location. Returns null if nobody accepted it.
+   * If the file names exactly this reason, or the restore that waits: sets the old checkpoints aside, and returns their
+   * new location. Returns null if nobody accepted it.
    */
   take(why: string): Promise<string | null>;
+  /** Accepts the restore that the file names. Call it only while the log matches its checkpoints. */
+  takeRestore(): Promise<void>;
+  /** Whether a restore waits to be accepted. */
+  isRestoring(): boolean;
+  /** Makes a restore of lost entries. Durable when it resolves; the same loss twice is one. */
+  noticeLoss(loss: LogLoss): Promise<void>;
 }
 
-/** The line that the file must hold. It depends on the reason, so accepting one fork never accepts another. */
-export function acceptanceLineFor(why: string): string {
-  return `accept ${hash("sha256", why, "hex").slice(0, 12)}`;
+export interface AcceptableRestores {
+  /** The restore that nobody has accepted yet, or null. */
+  waiting(): StoreRestore | null;
+  noticeLoss(loss: LogLoss): Promise<void>;
+  accept(id: string, how: { readonly halts: boolean }): Promise<void>;
 }
 
-/** Looks for `file`, which must hold the one line that the refusal's hint names; it is renamed to `.done` when used. */
-export function fileAcceptance(of: {
+/** It depends on the reason, so accepting one fork never accepts another. */
+export const acceptanceValueFor = (why: string): string => hash("sha256", why, "hex").slice(0, 12);
+
+export const acceptanceLine = (value: string, { halts = false } = {}): string =>
+  `accept ${value}${halts ? " halted" : ""}`;
+
+interface AcceptanceFile {
   readonly file: string;
   readonly checkpointStore: CheckpointStore;
   readonly clock: Clock;
-}): Acceptance {
+  readonly restores?: AcceptableRestores;
+}
+
+/** `file` is renamed to `.done` when it is used. */
+export function fileAcceptance({ file, checkpointStore, clock, restores }: AcceptanceFile): Acceptance {
+  const waiting = (): StoreRestore | null => restores?.waiting() ?? null;
+  const useUp = (): Promise<void> => rename(file, `${file}.done`);
+  const names = (line: string, value: string): boolean =>
+    line === acceptanceLine(value) || line === acceptanceLine(value, { halts: true });
+  /** A restore that only the log has shown is accepted with the log, although the reason has changed since. */
+  let acceptedWithLog: string | null = null;
   return {
-    hint: (why) =>
-      `After a restore this is normal, otherwise it may be tampering. Admin: run countersign audit verify. To accept the log as it is, write "${acceptanceLineFor(why)}" into ${of.file}`,
+    hint(why) {
+      const restore = waiting();
+      if (restore !== null) return restoreHint(restore);
+      return `After a restore this is normal, otherwise it may be tampering. Admin: run countersign audit verify. To accept the log as it is, run \`${acceptCommand(`log ${acceptanceValueFor(why)}`)}\``;
+    },
     async take(why) {
-      const bytes = await readFile(of.file).catch((error: unknown) => {
-        if ((error as NodeJS.ErrnoException).code === "ENOENT") return null;
-        throw error;
-      });
-      if (bytes === null || copiedLine(bytes, of.file) !== acceptanceLineFor(why)) return null;
-      const aside = await of.checkpointStore.abandon(of.clock.now());
-      await rename(of.file, `${of.file}.done`);
+      const [line, restore] = [await lineIn(file), waiting()];
+      const namesRestore = restore !== null && names(line, restore.id);
+      if (!namesRestore && !names(line, acceptanceValueFor(why))) return null;
+      const aside = await checkpointStore.abandon(clock.now());
+      // The file stays until the restore is accepted too, so that a crash in between needs no second command.
+      if (namesRestore || restore?.isDetected === true) acceptedWithLog = line;
+      else await useUp();
       return aside;
     },
+    async takeRestore() {
+      const restore = waiting();
+      if (restore === null) return;
+      const line = await lineIn(file);
+      if (!names(line, restore.id) && line !== acceptedWithLog) return;
+      await restores?.accept(restore.id, { halts: line.endsWith(" halted") });
+      acceptedWithLog = null;
+      await useUp();
+    },
+    isRestoring: () => waiting() !== null,
+    noticeLoss: async (loss) => restores?.noticeLoss(loss),
   };
+}
+
+/** "" if there is no such file. */
+export async function lineIn(file: string): Promise<string> {
+  const bytes = await readFile(file).catch((error: unknown) => {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return null;
+    throw error;
+  });
+  return bytes === null ? "" : copiedLine(bytes, file);
 }

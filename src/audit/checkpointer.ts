@@ -50,7 +50,7 @@ interface Anchor extends Signed {
 type Status =
   | { readonly kind: "unchecked" }
   | { readonly kind: "sound" }
-  | { readonly kind: "refused"; readonly why: string; readonly hint: string };
+  | { readonly kind: "refused"; readonly mismatch: LogMismatch };
 
 /**
  * Before each signature, the checkpoint store's last checkpoint must be a prefix of the log. So a restored backup, a
@@ -120,8 +120,14 @@ export class Checkpointer {
     const status = this.#standing;
     if (status.kind === "unchecked" || this.#isDoubted)
       return unavailable("the audit log is still being verified", "Try again in a few seconds.");
-    if (status.kind === "refused") return unavailable(status.why, status.hint);
-    return null;
+    if (status.kind !== "refused") return null;
+    const { kind, why } = status.mismatch;
+    return unavailable(why, kind === "forked" ? this.#options.acceptance.hint(why) : hints[kind]);
+  }
+
+  /** Why the log is locked; null if it is not, or is still being verified. */
+  mismatch(): LogMismatch | null {
+    return this.#standing.kind === "refused" && !this.#isDoubted ? this.#standing.mismatch : null;
   }
 
   /** Refuses if no checkpoint could be saved for too long; else null. */
@@ -213,6 +219,7 @@ export class Checkpointer {
         await this.#refuse(finding);
         await this.#goOn(finding);
       }
+      if (this.#standing.kind === "sound") await this.#options.acceptance.takeRestore();
       this.#failing = null;
       if (this.#standing.kind === "sound") this.#vouchedAt = clock.now();
     } catch (error) {
@@ -235,7 +242,7 @@ export class Checkpointer {
     }
     const lost = this.#lostReason();
     if (finding !== null) return finding;
-    if (lost !== null) return { kind: "forked", why: lost, isBehind: true };
+    if (lost !== null) return { kind: "forked", why: lost, loss: { why: lost, signed: null, key: lost } };
     // Checked after the key: a log signed with another key may go on, with its prunings, once a person accepts it.
     const unaccepted = this.#tree.unaccepted();
     return unaccepted === null ? null : { kind: "altered", why: unaccepted };
@@ -266,12 +273,12 @@ export class Checkpointer {
 
   /** Why the log does not continue the checkpoint store's last checkpoint, or null. */
   async #compare({ keyId, note }: Pick<ContinuityInput, "keyId" | "note">): Promise<LogMismatch | null> {
-    const { signer } = this.#options;
+    const { signer, acceptance } = this.#options;
     const { tree } = this.#tree;
     this.#keyIsRecorded = keyId !== null;
     if (this.#signed?.tree !== tree) this.#signed = null;
     if (note !== null && note === this.#signed?.note && keyId === `${signer.name}+${signer.id}`) return null;
-    const found = await findCheckpoint({ tree, signer, keyId, note });
+    const found = await findCheckpoint({ tree, signer, keyId, note, isRestoring: acceptance.isRestoring() });
     if (isLogMismatch(found)) return found;
     if (found !== null && note !== null) this.#signed = { note, size: found.size, tree };
     return null;
@@ -308,18 +315,20 @@ export class Checkpointer {
   }
 
   /** Recorded once per reason and start. */
-  async #refuse({ kind, why }: LogMismatch): Promise<void> {
+  async #refuse(mismatch: LogMismatch): Promise<void> {
     const { acceptance, log, store } = this.#options;
-    const already = this.#standing.kind === "refused" && this.#standing.why === why;
-    const hint = kind === "another" ? anotherLog : acceptance.hint(why);
-    this.#standing = { kind: "refused", why, hint };
+    const { why, loss } = mismatch;
+    const already = this.#standing.kind === "refused" && this.#standing.mismatch.why === why;
+    this.#standing = { kind: "refused", mismatch };
+    // In every round: the log must not be accepted before its loss is stored.
+    if (loss !== undefined) await acceptance.noticeLoss(loss);
     if (already) return;
-    log.error("audit log locked: all changes are refused", { why, hint });
+    log.error("audit log locked: all changes are refused", { why, hint: this.logRefusal()?.hint });
     await store.transact((tx) => tx.audit.append(eventOf({ code: "checkpoint.refused", details: { says: why } })));
   }
 
   /** A person can accept only a forked log, never an altered one or another installation's. */
-  async #goOn({ kind, why, isBehind }: LogMismatch): Promise<void> {
+  async #goOn({ kind, why }: LogMismatch): Promise<void> {
     const { acceptance, log, store } = this.#options;
     const aside = kind === "forked" ? await acceptance.take(why) : null;
     if (aside === null) return;
@@ -328,19 +337,22 @@ export class Checkpointer {
     await store.transact(async (tx) => {
       await tx.audit.append(eventOf({ code: "setting.changed", details }));
       await tx.settings.set("signing-key-id", null);
-      if (isBehind === true) await tx.outbox.forgetCards();
     });
     this.#signed = null;
     this.#loss = null;
     this.#keyIsRecorded = false;
     const broken = await this.#tree.readAgain();
     if (broken === null) await this.#sign();
-    else this.#standing = { kind: "refused", why: broken, hint: acceptance.hint(broken) };
+    else this.#standing = { kind: "refused", mismatch: { kind: "altered", why: broken } };
   }
 }
 
-const anotherLog =
-  "The checkpoints in audit.checkpoints belong to another log. Check that dataDirectory, the database and audit.checkpoints belong together. For a new installation, set audit.checkpoints to an empty directory.";
+const hints = {
+  altered:
+    "Nobody can accept an altered log. Admin: run countersign audit verify, keep all files, and restore a backup that verifies.",
+  another:
+    "The checkpoints in audit.checkpoints belong to another log. Check that dataDirectory, the database and audit.checkpoints belong together. For a new installation, set audit.checkpoints to an empty directory.",
+};
 
 function unavailable(message: string, hint: string): Refusal {
   return refuse("audit-unavailable", `All changes are refused: ${message}.`, hint);

@@ -1,5 +1,7 @@
 // Checks whether the audit log continues the last checkpoint in the checkpoint store, and classifies a mismatch.
+import { hash } from "node:crypto";
 import type { Json } from "../core/json/json.ts";
+import type { LogLoss } from "../core/records/store-restore.ts";
 import { Altered } from "./block-tree.ts";
 import { type Checkpoint, openCheckpoint } from "./checkpoint.ts";
 import type { LogTree } from "./log-tree.ts";
@@ -12,8 +14,8 @@ export interface LogMismatch {
    * so accepting this one would give up the real one. `forked`: a person may accept the log as it is.
    */
   readonly kind: "altered" | "another" | "forked";
-  /** The log once held more records: a backup was restored, or a standby took over. */
-  readonly isBehind?: true;
+  /** Set if the log once held more records: a backup was restored, or a standby took over. */
+  readonly loss?: LogLoss;
 }
 
 export interface ContinuityInput {
@@ -23,6 +25,8 @@ export interface ContinuityInput {
   readonly keyId: Json | null;
   /** The checkpoint store's last checkpoint. */
   readonly note: string | null;
+  /** A restore waits to be accepted. Its backup may be older than the log's first checkpoint. */
+  readonly isRestoring?: boolean;
 }
 
 /** The checkpoint that the log continues; null where nothing was signed yet. */
@@ -31,10 +35,15 @@ export async function findCheckpoint({
   signer,
   keyId,
   note,
+  isRestoring,
 }: ContinuityInput): Promise<Checkpoint | null | LogMismatch> {
   const mine = `${signer.name}+${signer.id}`;
-  if (keyId !== null && keyId !== mine)
-    return { kind: "forked", why: `the audit log was signed with key ${String(keyId)}, but the bot's key is ${mine}` };
+  if (keyId !== null && keyId !== mine) {
+    const why = `the audit log was signed with key ${String(keyId)}, but the bot's key is ${mine}`;
+    // This key can't verify the checkpoint, and its size is believed only to refuse more.
+    const size = Number(note?.split("\n")[1]);
+    return { kind: "forked", why, ...(note !== null && size > tree.size && { loss: lossOf(why, note, size) }) };
+  }
   if (note === null)
     return keyId === null
       ? null
@@ -51,8 +60,11 @@ export async function findCheckpoint({
   const why = await describeFork(tree, opened.checkpoint);
   if (why === null) return opened.checkpoint;
   if (why instanceof Altered) return { kind: "altered", why: why.message };
-  return { kind: keyId === null || tree.size === 0 ? "another" : "forked", why, isBehind: true };
+  if ((keyId === null && isRestoring !== true) || tree.size === 0) return { kind: "another", why };
+  return { kind: "forked", why, loss: lossOf(why, note, opened.checkpoint.size) };
 }
+
+const lossOf = (why: string, note: string, signed: number): LogLoss => ({ why, signed, key: hash("sha256", note) });
 
 export function isLogMismatch(found: Checkpoint | null | LogMismatch): found is LogMismatch {
   return found !== null && "why" in found;

@@ -27,8 +27,10 @@ export interface ReadThrottle {
   readonly signal?: AbortSignal;
 }
 
+type LogSource = { readonly audit: Pick<Store["audit"], "lines" | "head"> };
+
 export class LogTree {
-  readonly #store: Pick<Store, "audit">;
+  readonly #store: LogSource;
   readonly #verifier: Verifier;
   readonly #slowly: ReadThrottle;
   #tree: BlockTree;
@@ -41,7 +43,7 @@ export class LogTree {
   #ends: LogPosition[] = [];
   #hasCaughtUp = false;
 
-  constructor(store: Pick<Store, "audit">, verifier: Verifier, slowly: ReadThrottle = { rest: async () => undefined }) {
+  constructor(store: LogSource, verifier: Verifier, slowly: ReadThrottle = { rest: async () => undefined }) {
     this.#store = store;
     this.#verifier = verifier;
     this.#slowly = slowly;
@@ -58,7 +60,7 @@ export class LogTree {
     return this.#unread;
   }
 
-  /** The number of the record in which a person last accepted the log as it was; -1 if nobody did. */
+  /** The number of the record in which a person last accepted the log as it was, or a restore; -1 if nobody did. */
   get acceptedAt(): number {
     return this.#acceptedAt;
   }
@@ -134,6 +136,7 @@ export class LogTree {
     this.#tree.append(entry.leaf);
     this.#place = positionAfter(this.#place, entry);
     if (this.#place.seq % blockRecords === 0) this.#ends.push(this.#place);
+    if (entry.kind === "whole" && entry.record.code === "restore.accepted") this.#acceptedAt = seq;
     if (entry.kind === "whole") return Coverage.concerns(entry.record) ? this.#read(entry.record) : null;
     this.#coverage.lacks(seq);
     return null;

@@ -99,6 +99,14 @@ export const cliCommands: readonly CliCommand[] = [
     load: async () => (await import("./restore.ts")).restore,
   },
   {
+    name: "accept",
+    usage: `countersign accept [--config FILE] ${pinUsage}\ncountersign accept restore ID [--halt] [--keep-policy]\ncountersign accept log VALUE\ncountersign accept policy DIGEST\ncountersign accept cluster NAME UID\ncountersign accept keys NAME… [--replace]`,
+    summary: "accept a restore, an audit log, a policy, a cluster or new keys",
+    help: "Without arguments it prints what waits to be accepted, with the command for each. It needs write access to the data directory,\nworks while the bot runs or is stopped, and is recorded in the audit log. With several replicas, once is enough.\n--halt leaves all changes halted after the restore. --keep-policy keeps the backup's settings although the file differs.\n--replace sets existing keys aside and makes new ones. See docs/operate/accept.md.",
+    readsEnvFile: true,
+    load: async () => (await import("./accept/index.ts")).accept,
+  },
+  {
     name: "migrate",
     usage: "countersign migrate [--dry-run] [--config FILE]",
     summary: "migrate the tables of a PostgreSQL database to this version",

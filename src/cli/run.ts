@@ -1,7 +1,9 @@
 // Runs one CLI command: finds it, loads its module, and turns any error into a message and an exit status.
 
 import { parseArgs } from "node:util";
+import { setOwnPod } from "../core/files/accept-command.ts";
 import { errorMessage } from "../core/text/error-message.ts";
+import { findOwnPod } from "./accept/own-pod.ts";
 import { UsageError } from "./args.ts";
 import { type CliCommand, findCommand, helpText } from "./commands.ts";
 import { envFileBeside, loadEnvFile } from "./env-file.ts";
@@ -29,6 +31,7 @@ export async function run(argv: readonly string[], env: NodeJS.ProcessEnv): Prom
     return 0;
   }
   try {
+    setOwnPod(findOwnPod(env, process.argv[1]));
     if (command.readsEnvFile === true) {
       const { configFile } = await import("./settings.ts");
       readSecrets(command, envFileBeside(configFile(configFlagIn(rest), env)), env);

@@ -25,6 +25,7 @@ const downDefaults = { state: "is down", stops: true, unready: true, blinks: fal
 
 export const componentCatalog: Readonly<Record<ComponentKind, ComponentInfo>> = {
   store: { ...downDefaults, title: "The store", blinks: true, alert: "CountersignStoreAway" },
+  restore: { ...downDefaults, title: "The restore", state: "waits to be accepted", alert: "CountersignRestored" },
   record: { ...downDefaults, title: "The audit log", state: "is locked", alert: "CountersignRecordSealed" },
   checkpoints: { ...downDefaults, title: "Checkpoints", state: "are not kept", alert: "CountersignCheckpointOld" },
   clock: {
@@ -107,7 +108,10 @@ export const componentRunbookLink = (kind: ComponentKind): string =>
 
 /** For each component, a check that returns why it blocks all changes, or null. */
 export type ChangeBlockers = Readonly<
-  Record<Extract<ComponentKind, "record" | "checkpoints" | "clock" | "store" | "restart">, () => Refusal | null>
+  Record<
+    Extract<ComponentKind, "restore" | "record" | "checkpoints" | "clock" | "store" | "restart">,
+    () => Refusal | null
+  >
 >;
 
 /** Returns the first refusal, which is the one that people see. */

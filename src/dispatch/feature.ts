@@ -63,6 +63,8 @@ export interface Feature {
 
   /** Finishes what an earlier process left. */
   readonly start?: (deps: Deps) => Done;
+  /** The store was restored. Ends what could repeat a change or give a right back. Runs before open requests are reset. */
+  readonly onRestore?: (deps: Deps, tx: Tx) => Done;
   /** Runs in the background on every replica, from the start until the signal aborts. It must not reject. */
   readonly run?: (handling: CommandDeps, signal: AbortSignal) => Done;
   /** Called at the start, and after each accepted change of the configuration. */

@@ -2,8 +2,7 @@
 import { createHash } from "node:crypto";
 import {
   acceptedKeys,
-  acceptKeysFile,
-  acceptKeysLine,
+  acceptKeysCommand,
   formatAcceptanceMismatch,
   type KeyLocation,
   mustHaveKeys,
@@ -54,7 +53,7 @@ export async function keyOfStore(send: Send, place: KeyContext): Promise<Uint8Ar
 }
 
 function twoKeysText(of: KeyLocation): string {
-  const accept = `write “${acceptKeysLine(["requests.key"])}” into ${acceptKeysFile(of.directory)} and restart the bot`;
+  const accept = `run ${acceptKeysCommand(["requests.key"])}, and start the bot again`;
   return `The store has values of two keys. To keep this key, ${accept}; values encrypted with the other key are then lost. To keep the other key, restore its file.${formatAcceptanceMismatch(of, ["requests.key"])}`;
 }
 

@@ -1,8 +1,10 @@
 // Reads the SQLite store of a stopped bot without opening it for writing. Nothing is migrated, created or changed.
+
 import { accessSync, constants, existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { pathToFileURL } from "node:url";
+import type { StoredLine } from "../core/ports/store.ts";
 import type { AuditHead } from "./backend.ts";
 import type { Row } from "./worker-messages.ts";
 
@@ -101,6 +103,19 @@ export function* storedLines(directory: string): Generator<string> {
   const database = openOffline(directory);
   try {
     for (const row of database.prepare("SELECT line FROM audit ORDER BY seq").iterate()) yield String(row.line);
+  } finally {
+    database.close();
+  }
+}
+
+/** As `AuditReads.lines`. */
+export function storedPage(directory: string, afterSeq: number, limit: number): readonly StoredLine[] {
+  const database = openOffline(directory);
+  try {
+    const rows = database
+      .prepare("SELECT seq, line FROM audit WHERE seq > ? ORDER BY seq LIMIT ?")
+      .all(afterSeq, limit);
+    return rows.map(({ seq, line }) => ({ seq: Number(seq), line: String(line) }));
   } finally {
     database.close();
   }

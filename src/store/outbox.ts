@@ -57,10 +57,10 @@ function newestForms(messages: readonly OutboxMessage[]): readonly OutboxMessage
   return [...lines.values()].flatMap((forms) => forms.at(-1)?.[1] ?? []);
 }
 
-/** Forgets where pending requests' cards are posted, so that `unplaced` returns those requests. */
-export function forgetCards(transaction: Transaction): void {
+export function dropEdits(transaction: Transaction): void {
   transaction.later({
-    sql: "DELETE FROM sent WHERE (channel, ts) IN (SELECT card_channel, card_ts FROM requests WHERE state = 'pending')",
+    sql: `UPDATE outbox SET dropped = 'restored' WHERE living = 1 AND dropped IS NULL
+      AND (key LIKE 'card:%' OR EXISTS (SELECT 1 FROM sent WHERE sent.key = outbox.key))`,
     params: [],
   });
 }

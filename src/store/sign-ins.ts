@@ -58,6 +58,10 @@ export function eraseExpiredSecrets(transaction: Transaction, now: number): void
   transaction.later(statementOf(erasing.where("expires_at", "<=", now).where("secret", "is not", null).compile()));
 }
 
+export function removeSignIns(transaction: Transaction): void {
+  transaction.later(statementOf(transaction.database.deleteFrom("sign_ins").compile()));
+}
+
 /** True, or false when the stored revision is another one. */
 export async function replaceSignIn(
   transaction: Transaction,

@@ -24,7 +24,7 @@ import { freeLease, takeLease } from "./leases.ts";
 import { leftoverReads, pruneLeftovers } from "./leftovers.ts";
 import { insertLink, linkReads, readLink, replaceLink } from "./links.ts";
 import { freeLocks, takeLocks } from "./locks.ts";
-import { forgetCards, outboxOn, putMessages, sentUnder } from "./outbox.ts";
+import { dropEdits, outboxOn, putMessages, sentUnder } from "./outbox.ts";
 import type { OutboxOptions } from "./outbox-marks.ts";
 import { pruneRequest } from "./pruned-requests.ts";
 import { beginPruning, endPruning, pruningReads } from "./prunings.ts";
@@ -35,7 +35,7 @@ import { rowReads, rowsIn } from "./rows.ts";
 import { runReads, runsIn, scheduleReads, schedulesIn } from "./runs.ts";
 import { markSeen } from "./seen.ts";
 import { readSettingIn, settingReader, writeSetting } from "./settings.ts";
-import { eraseExpiredSecrets, insertSignIn, replaceSignIn, signInReads } from "./sign-ins.ts";
+import { eraseExpiredSecrets, insertSignIn, removeSignIns, replaceSignIn, signInReads } from "./sign-ins.ts";
 
 interface Wrote {
   readonly audit: number;
@@ -174,7 +174,7 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
     outbox: {
       put: async (message) => void sealer.messages.push(message),
       sent: (key) => sentUnder(transaction.database, key),
-      forgetCards: async () => forgetCards(transaction),
+      dropEdits: async () => dropEdits(transaction),
     },
     jobs: {
       due: (now, limit) => jobReads(transaction.database).due(now, limit),
@@ -242,6 +242,7 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
     refreshTokens: refreshTokensIn(transaction, sealer),
     signIns: {
       eraseExpired: async () => eraseExpiredSecrets(transaction, clock.now()),
+      removeAll: async () => removeSignIns(transaction),
       byLink: (hash) => signInReads(transaction.database, sealer.key).byLink(hash),
       byBrowser: (hash) => signInReads(transaction.database, sealer.key).byBrowser(hash),
       insert: async (signIn) => insertSignIn(transaction, { signIn, now: clock.now(), sealer }),

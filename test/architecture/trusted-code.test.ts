@@ -52,6 +52,7 @@ test("only these files replace a stored request", () => {
     "src/dispatch/request/direct-cards.ts",
     "src/dispatch/request/proposals.ts",
     "src/dispatch/request/transition.ts",
+    "src/dispatch/restore/requests.ts",
     "src/features/approval-service/issue.ts",
     "src/features/git/run/record.ts",
   ]);

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { type TestContext, test } from "node:test";
-import { acceptanceLineFor, fileAcceptance } from "../../src/audit/acceptance.ts";
+import { acceptanceValueFor, fileAcceptance } from "../../src/audit/acceptance.ts";
 import { recordOf } from "../../src/audit/chain.ts";
 import { openCheckpoint } from "../../src/audit/checkpoint.ts";
 import { directoryCheckpointStore } from "../../src/audit/checkpoint-store.ts";
@@ -20,6 +20,7 @@ import { canonicalJson } from "../../src/core/json/digest.ts";
 import type { Json } from "../../src/core/json/json.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import { manualClock, random, sampleEvent, silent, temporaryDirectory, temporaryStore } from "../store/samples.ts";
+import { acceptFileLine } from "../support/accept-line.ts";
 import { pause } from "../support/pause.ts";
 
 interface Place {
@@ -236,7 +237,7 @@ test("Guarantee (audit): After an older audit log is restored, changes are refus
   const refusal = second.checkpointer.refusal();
   assert.equal(refusal?.code, "audit-unavailable");
   assert.match(refusal?.message ?? "", /shorter than its last signed checkpoint \(20 entries/);
-  assert.match(refusal?.hint ?? "", /audit-accept/);
+  assert.match(refusal?.hint ?? "", /`countersign accept log [0-9a-f]{12}`/);
   assert.deepEqual((await codes(second.store)).at(-1), "checkpoint.refused");
   await append(second.store, 200);
   await second.checkpointer.check();
@@ -272,7 +273,7 @@ test("a record altered in place is refused, and that no person can accept", asyn
   const second = await start(t, at);
   const why = "entry 1 of the audit log is missing or was altered";
   assert.ok(second.checkpointer.refusal()?.message.includes(why));
-  writeFileSync(join(at.data, "audit-accept"), acceptanceLineFor(why));
+  writeFileSync(join(at.data, "audit-accept"), `accept ${acceptanceValueFor(why)}`);
   await second.checkpointer.check();
   assert.ok(second.checkpointer.refusal()?.message.includes(why));
   await second.checkpointer.close();
@@ -324,7 +325,7 @@ test("a person's acceptance names the very fork; then the old checkpoints stand 
   writeFileSync(accept, "accept 000000000000\n");
   await second.checkpointer.check();
   assert.notEqual(second.checkpointer.refusal(), null, "another fork's acceptance is none");
-  const line = /write "(accept [0-9a-f]{12})"/.exec(second.checkpointer.refusal()?.hint ?? "")?.[1] ?? "";
+  const line = acceptFileLine(second.checkpointer.refusal()?.hint ?? "");
   writeFileSync(accept, `${line}\n`);
   await second.checkpointer.check();
   assert.equal(second.checkpointer.refusal(), null);
@@ -416,7 +417,7 @@ async function overtaken(t: TestContext) {
     await append(standby, grownBy);
   };
   const accept = async (): Promise<void> => {
-    const line = /write "(accept [0-9a-f]{12})"/.exec(checkpointer.refusal()?.hint ?? "")?.[1] ?? "";
+    const line = acceptFileLine(checkpointer.refusal()?.hint ?? "");
     writeFileSync(join(at.data, "audit-accept"), `${line}\n`);
     await checkpointer.check();
   };

@@ -30,8 +30,7 @@ export function memoryLog(t: TestContext, stored: Stored) {
     if (afterSeq === -1) seen.readsFromStart += 1;
     return lines.slice(afterSeq + 1, afterSeq + 1 + limit).map((line, index) => ({ seq: afterSeq + 1 + index, line }));
   };
-  const cards = { areForgotten: false };
-  const outbox = { forgetCards: async () => Object.assign(cards, { areForgotten: true }) };
+  const losses: string[] = [];
   const take = async () => {
     if (stored.onAccept === undefined) return null;
     stored.onAccept(lines);
@@ -41,7 +40,7 @@ export function memoryLog(t: TestContext, stored: Stored) {
   const store = {
     audit: { lines: read, head: async () => head() },
     settings: { get: async (name: string) => settings.get(name) ?? null },
-    transact: async (work: (tx: object) => unknown) => work({ audit: { append }, settings, outbox }),
+    transact: async (work: (tx: object) => unknown) => work({ audit: { append }, settings }),
   };
   const clock = new HandClock();
   const checkpointer = new Checkpointer({
@@ -51,7 +50,13 @@ export function memoryLog(t: TestContext, stored: Stored) {
       latest: async () => notes.at(-1) ?? null,
       keep: async (note: string) => notes.push(note),
     } as never,
-    acceptance: { hint: () => "Tell the bot's admin.", take },
+    acceptance: {
+      hint: () => "Tell the bot's admin.",
+      take,
+      takeRestore: async () => undefined,
+      isRestoring: () => false,
+      noticeLoss: async ({ why }) => void losses.push(why),
+    },
     clock,
     log: { debug() {}, info() {}, warn: (message) => void seen.warnings.push(message), error() {} },
     tell: async () => undefined,
@@ -66,5 +71,5 @@ export function memoryLog(t: TestContext, stored: Stored) {
       clock.advance(pause);
     }
   };
-  return { checkpointer, lines, notes, cards, seen, finishReading };
+  return { checkpointer, lines, notes, losses, seen, finishReading };
 }

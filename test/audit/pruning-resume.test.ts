@@ -1,4 +1,5 @@
 // Tests that daily pruning resumes where it stopped, rechecks what was still active, and rejects a bad position.
+
 import assert from "node:assert/strict";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,6 +10,7 @@ import type { Json } from "../../src/core/json/json.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import type { AuditEvent } from "../../src/core/records/audit.ts";
 import { requestId, sampleEvent, sampleRequest } from "../store/samples.ts";
+import { acceptFileLine } from "../support/accept-line.ts";
 import { dayMs, dyingAfter, neverAborted, type PruningProcess, pruningFixture } from "./pruning-fixture.ts";
 
 /** How many lines of the log a pruning asked for, and after which record it first asked. */
@@ -114,7 +116,7 @@ test("another key, accepted by a person, reads from the start", async (t) => {
   for (const half of ["audit.pem", "audit.vkey"]) rmSync(join(place.data, "keys", half));
   const next = await place.start();
   const hint = next.checkpointer.refusal()?.hint ?? "";
-  writeFileSync(join(place.data, "accept-log"), /accept [0-9a-f]{12}/.exec(hint)?.[0] ?? "");
+  writeFileSync(join(place.data, "accept-log"), acceptFileLine(hint));
   await next.checkpointer.check();
   assert.equal((await pruneAgain(next)).asked[0], -1);
 });

@@ -1,9 +1,11 @@
 // Tests that pruning is recorded and signed, erases content for good, keeps proofs valid and spares active data.
+
 import assert from "node:assert/strict";
 import { hash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import { acceptanceValueFor } from "../../src/audit/acceptance.ts";
 import { prunedSeq } from "../../src/audit/entry.ts";
 import { Pruner } from "../../src/audit/pruning/pruner.ts";
 import { withRestoredRecords } from "../../src/audit/pruning/restored.ts";
@@ -12,6 +14,7 @@ import type { JsonObject } from "../../src/core/json/json.ts";
 import type { AuditEvent } from "../../src/core/records/audit.ts";
 import type { SettingChange } from "../../src/core/records/plan.ts";
 import { requestId, sampleEvent, sampleGrant, sampleRequest, sampleReview } from "../store/samples.ts";
+import { acceptFileLine } from "../support/accept-line.ts";
 import { checkpointAt, eventNumber, linesOf, newSigner } from "./logs.ts";
 import { detailsFor, headOf, pruned, prunedLineAt } from "./pruned-logs.ts";
 import { dayMs, dyingAfter, isOnDisk, neverAborted, pruningFixture } from "./pruning-fixture.ts";
@@ -193,7 +196,7 @@ test("another key changes nothing until a person accepts it; then what the forme
   const next = await place.start();
   const refusal = next.checkpointer.refusal();
   assert.match(refusal?.message ?? "", /the audit log was signed with key/);
-  writeFileSync(join(place.data, "accept-log"), /accept [0-9a-f]{12}/.exec(refusal?.hint ?? "")?.[0] ?? "");
+  writeFileSync(join(place.data, "accept-log"), acceptFileLine(refusal?.hint ?? ""));
   await next.checkpointer.check();
   assert.equal(next.checkpointer.refusal(), null);
   const verdict = await next.verdict();
@@ -215,7 +218,8 @@ test("a log that lacks words is accepted with no key: what nothing covers is nev
   const next = await place.start();
   const refusal = next.checkpointer.refusal();
   assert.match(refusal?.message ?? "", /Entry 2 has no content/);
-  writeFileSync(join(place.data, "accept-log"), /accept [0-9a-f]{12}/.exec(refusal?.hint ?? "")?.[0] ?? "");
+  const value = acceptanceValueFor(next.checkpointer.mismatch()?.why ?? "");
+  writeFileSync(join(place.data, "accept-log"), `accept ${value}`);
   await next.checkpointer.check();
   assert.equal(next.checkpointer.refusal()?.message, refusal?.message);
 });

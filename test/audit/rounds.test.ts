@@ -44,16 +44,17 @@ test("a log that is too short for a cached tree is signed without a failure", as
   assert.deepEqual([notes.length, checkpointer.unkept()], [1, null]);
 });
 
-test("the cards are forgotten when a log that went back is accepted, and not when only its key is new", async (t) => {
+test("a log that went back counts as restored, also under a new key, and not when only its key is new", async (t) => {
   const old = newSigner(signer.name);
-  const rekeyed = { notes: [checkpointAt(lines, 3, old)], settings: { "signing-key-id": `${old.name}+${old.id}` } };
-  for (const [stored, areForgotten] of [
-    [{ notes: [longer], settings }, true],
-    [rekeyed, false],
+  const rekeyed = { "signing-key-id": `${old.name}+${old.id}` };
+  for (const [stored, count] of [
+    [{ notes: [longer], settings }, 1],
+    [{ notes: [longer], settings: rekeyed }, 1],
+    [{ notes: [checkpointAt(lines, 3, old)], settings: rekeyed }, 0],
   ] as const) {
-    const { checkpointer, cards } = memoryLog(t, { lines, ...stored, onAccept() {} });
+    const { checkpointer, losses } = memoryLog(t, { lines, ...stored, onAccept() {} });
     await checkpointer.check();
-    assert.deepEqual([checkpointer.refusal(), cards], [null, { areForgotten }]);
+    assert.deepEqual([checkpointer.refusal(), losses.length], [null, count]);
   }
 });
 

@@ -78,6 +78,7 @@ async function withBot(t: TestContext) {
       }),
       auditLines: () => exportLines(made.store),
       proving: made.sign,
+      takeAcceptances: async () => undefined,
       prunable: async () => ({ kind: "pruned", records: 7, requests: 2, others: 5 }),
     },
   });

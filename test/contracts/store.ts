@@ -199,24 +199,22 @@ export function storeContract(name: string, open: OpenForTest): void {
     },
   );
 
-  rule("cards that are forgotten are those of requests that wait for votes, and no others", async (store, clock) => {
-    const cards = [
-      ["1", "pending", "1.1"],
-      ["2", "approved", "1.2"],
-      ["3", "planned", null],
-    ] as const;
+  rule("waiting cards and edits can be dropped, and first posts of other messages stay", async (store, clock) => {
+    const sent = { key: "run:1", channelId: "C2", ts: "1.1", sentAt: clock.now() };
+    await store.outbox.markSent([0], sent, { living: true, isNew: true });
     await store.transact(async (tx) => {
-      for (const [name, state, ts] of cards)
-        await tx.requests.insert(sampleRequest({ id: requestId(name), state, card: { channelId: "C2", ts } }));
+      for (const key of ["card:1", "card:2", "run:1", "run:2"])
+        await tx.outbox.put(sampleMessage({ key, living: true }));
+      await tx.outbox.put(sampleMessage({ key: "audit:1", living: false }));
     });
-    const sent = { channelId: "C2", sentAt: clock.now() };
-    for (const ts of ["1.1", "1.2", "1.3"])
-      await store.outbox.markSent([0], { ...sent, key: `card:${ts}`, ts }, { living: true, isNew: true });
-    await store.transact((tx) => tx.outbox.forgetCards());
-    const stand = await Promise.all(["1.1", "1.2", "1.3"].map((ts) => store.outbox.sent(`card:${ts}`)));
+    await store.transact(async (tx) => {
+      await tx.outbox.dropEdits();
+      await tx.outbox.put(sampleMessage({ key: "card:2", living: true }));
+    });
+    const { rows } = await store.outbox.after(0, 10);
     assert.deepEqual(
-      stand.map((one) => one?.ts),
-      [undefined, "1.2", "1.3"],
+      rows.map(({ key }) => key),
+      ["run:2", "audit:1", "card:2"],
     );
   });
 

@@ -134,11 +134,12 @@ test("a restored backup", async (t) => {
   const here = { testEnv, clock, lines, bot: await testEnv.startBot({ clock, log }) };
   const says = await assertReportedEverywhere(here, "record");
   assert.match(says, /the audit log is shorter than its last signed checkpoint \(\d+ entries\)/);
-  await refusedWith(here, says);
-  // The runbook: a person accepts it by the line that the refusal names.
+  await refusedWith(here, await assertReportedEverywhere(here, "restore"));
+  // The runbook: a person accepts it by the value that the refusal names.
   writeAcceptFile(testEnv, await sendCommand(testEnv, ana, "restart checkout because it hangs"));
   await waitUntilAccepted(testEnv, clock);
   await assertClearedEverywhere(here, "record");
+  await assertClearedEverywhere(here, "restore");
 });
 
 test("accepted settings that hold only after a restart", async (t) => {

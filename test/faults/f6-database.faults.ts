@@ -1,4 +1,5 @@
 // F6: PostgreSQL dies under load and restarts, or a standby takes over with or without all acknowledged writes.
+
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -8,6 +9,7 @@ import { checkpointsIn, verifierFrom } from "../../src/audit/files.ts";
 import { verifyLog } from "../../src/audit/verify.ts";
 import { sql } from "../postgres/fresh.ts";
 import { demandStandby } from "../postgres/standby.ts";
+import { acceptFileLine } from "../support/accept-line.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { rateLimitRefillMs, seedDeployment, waitForFirstRevision } from "../support/scenario-steps.ts";
 import { type TestEnv, writesOf } from "../support/test-env.ts";
@@ -173,8 +175,8 @@ test("F6: a standby without the last records takes over: nothing is changed unti
     await refusedWith({ slack, recorder }, /All changes are refused/);
   }
   assert.equal(writesOf(cluster).length, before, "nothing was changed meanwhile");
-  const now = await refusedWith({ slack, recorder }, /accept [0-9a-f]{12}/);
-  writeFileSync(join(directory, "data", "accept-log"), /accept [0-9a-f]{12}/.exec(now)?.[0] ?? "");
+  const now = await refusedWith({ slack, recorder }, /accept restore [0-9a-f]{12}/);
+  writeFileSync(join(directory, "data", "accept-log"), acceptFileLine(now));
   for (let breath = 0; breath < 8; breath += 1) breathe();
   await amid(here, ["after"], nothing);
   await shownAll(here);

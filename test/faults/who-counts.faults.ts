@@ -1,9 +1,11 @@
 // Tests that a voter who was eligible at the vote must still be eligible when execution starts.
+
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";
+import { acceptFileLine } from "../support/accept-line.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import {
   advanceTime,
@@ -103,7 +105,7 @@ async function accepted(testEnv: TestEnv, clock: JumpClock, file: string): Promi
   await testEnv.startBot({ clock });
   await testEnv.stopBot();
   const offered = (await testEnv.records()).filter(({ code }) => code === "policy.offered").at(-1);
-  const line = /accept [0-9a-f]{64}/.exec(String(offered?.details.accept))?.[0];
+  const line = acceptFileLine(String(offered?.details.accept));
   assert.ok(line !== undefined, "the start told how to accept what the file holds");
   writeFileSync(join(testEnv.directory, "data", "accept-policy"), `${line}\n`);
   await testEnv.startBot({ clock });

@@ -1,4 +1,5 @@
 // Tests that the last approved configuration decides who counts, with which rights and where.
+
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
@@ -11,6 +12,7 @@ import type { Log } from "../../src/core/ports/log.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openStore } from "../../src/store/open.ts";
 import { silent } from "../store/samples.ts";
+import { acceptFileLine } from "../support/accept-line.ts";
 import {
   approve,
   oneApproval,
@@ -282,12 +284,8 @@ test("what was accepted and cannot be opened any more keeps the bot from startin
     `kubeconfig: ${JSON.stringify(join(testEnv.directory, "moved"))}`,
   );
   await assert.rejects(testEnv.startBot(), (error: Error) => {
-    const line =
-      /differs from the accepted settings in clusters\..* write "(accept [0-9a-f]{64})" into .*accept-policy/.exec(
-        error.message,
-      );
-    assert.ok(line?.[1] !== undefined, error.message);
-    writeFileSync(join(testEnv.directory, "data", "accept-policy"), line[1]);
+    assert.match(error.message, /differs from the accepted settings in clusters\./);
+    writeFileSync(join(testEnv.directory, "data", "accept-policy"), acceptFileLine(error.message));
     return true;
   });
   await testEnv.startBot();

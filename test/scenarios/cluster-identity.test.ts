@@ -114,7 +114,7 @@ test("Guarantee (policy): A cluster that did not answer at first leaves its name
   twin.kubeconfig(DEMO_BOT, kubeconfigOf(testEnv));
   await restart(testEnv);
   assert.match(await sendCommand(testEnv, ana, scale), /answers as production has not been accepted/);
-  const line = /"(accept cluster [^"]+)"/.exec(await doctorSays(testEnv))?.[1] ?? "";
+  const line = /`countersign (accept cluster [^`]+)`/.exec(await doctorSays(testEnv))?.[1] ?? "";
   const file = join(testEnv.directory, "data", "accept-policy");
   writeFileSync(file, line);
   await restart(testEnv);

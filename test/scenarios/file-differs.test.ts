@@ -1,9 +1,11 @@
 // Tests that after a restore the accepted configuration applies, and log and `doctor` explain how the file differs.
+
 import assert from "node:assert/strict";
 import { copyFileSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { runCli } from "../cli/capture.ts";
+import { acceptFileLine } from "../support/accept-line.ts";
 import { startTestEnv } from "../support/test-env.ts";
 
 test("log and doctor name each field in which the file differs from what rules, and the line that accepts it", async (t) => {
@@ -30,15 +32,13 @@ test("log and doctor name each field in which the file differs from what rules, 
     /^warn {2}accepted configuration: The bot runs with the accepted settings, and the file differs: /m,
   );
   assert.ok(looked.includes(differs), looked);
-  const line = /write "(accept [0-9a-f]{64})" into (.*accept-policy) and restart the bot/.exec(looked);
-  assert.ok(line, looked);
 
   renameSync(old, `${old}.gone`);
   assert.match(
     await doctor(),
     /^FAIL {2}accepted configuration: .* The bot can't start with the accepted settings: .*kubeconfig/m,
   );
-  writeFileSync(String(line[2]), `${line[1]}\n`);
+  writeFileSync(join(testEnv.directory, "data", "accept-policy"), `${acceptFileLine(looked)}\n`);
   await testEnv.startBot();
   assert.match(await doctor(), /^ok {4}accepted configuration: /m);
 });

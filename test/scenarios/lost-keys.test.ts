@@ -41,7 +41,7 @@ test("each lost key keeps the bot from starting, by name; with new ones accepted
   for (const name of keyNames) {
     renameSync(join(keys, name), join(testEnv.directory, name));
     await assert.rejects(testEnv.startBot(), (error: Error) =>
-      error.message.includes(`write “accept new ${name}” into`),
+      error.message.includes(`countersign accept keys ${name}`),
     );
     assert.equal(existsSync(join(keys, name)), false, "none is made");
     renameSync(join(testEnv.directory, name), join(keys, name));

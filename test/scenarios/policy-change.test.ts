@@ -1,4 +1,5 @@
 // Tests that a policy change is approved under the previous policy, and that open requests must satisfy both.
+
 import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
@@ -11,6 +12,7 @@ import type { People } from "../../src/core/ports/people.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openStore } from "../../src/store/open.ts";
 import { runCli } from "../cli/capture.ts";
+import { acceptFileLine } from "../support/accept-line.ts";
 import { idOf, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { fastClock } from "../support/fast-clock.ts";
 import { until } from "../support/scenario-steps.ts";
@@ -238,7 +240,7 @@ test("Guarantee (policy): An administrator who accepts a policy file without app
   await testEnv.startBot();
   await testEnv.stopBot();
   const offered = (await testEnv.records()).find(({ code }) => code === "policy.offered");
-  const line = /accept [0-9a-f]{64}/.exec(String(offered?.details.accept))?.[0];
+  const line = acceptFileLine(String(offered?.details.accept));
   assert.ok(line !== undefined);
   const file = join(testEnv.directory, "data", "accept-policy");
   writeFileSync(file, `${line.slice(0, "accept ".length + 12)}\n`);

@@ -1,4 +1,4 @@
-// Tests a restored backup and a new signing key as docs/operate/operations.md describes them.
+// Tests a restored backup and a new signing key as docs/operate/accept.md describes them.
 // Reads continue, changes wait for a person, and nothing runs twice.
 import assert from "node:assert/strict";
 import { cpSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -59,6 +59,8 @@ test("a restored backup changes nothing until a person accepts it, and what ran 
   const standing = testEnv.slack.messages(card.channel).find((one) => one.ts === card.ts) as Message;
   assert.match(standing.text, /is done and verified/, "what was shown stays");
   await testEnv.vote(finn, anew, "approve");
+  await testEnv.vote(ben, anew, "approve");
+  await until(testEnv, anew, /already done|was cancelled|failed/);
   const next = await ask(testEnv, "restart checkout because it is to be seen that changes go on", "checkout");
   await testEnv.vote(ben, next, "approve");
   await testEnv.stopBot();

@@ -37,7 +37,7 @@ test("a lost key is named with what hangs on it, and none is made in its place",
     for (const says of [
       key,
       "Put requests.key back from the backup",
-      "accept new requests.key",
+      "countersign accept keys requests.key",
       "can't be read any more",
     ])
       assert.ok(error.message.includes(says), error.message);
@@ -123,7 +123,7 @@ test("a key counts as the store's own only once it opens all that waits, and eit
   put("right");
   await assert.rejects(
     again(),
-    /The store has values of two keys\. To keep this key, write “accept new requests\.key”/,
+    /The store has values of two keys\. To keep this key, run `countersign accept keys requests\.key`/,
   );
   writeFileSync(acceptKeysFile(directory), "accept new requests.key\n");
   await (await again()).close();

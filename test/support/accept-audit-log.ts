@@ -1,15 +1,14 @@
-// Accepts the audit log in its current state, as docs/operate/operations.md tells an operator to.
-import assert from "node:assert/strict";
+// Accepts the audit log in its current state, by the file that docs/operate/accept.md describes.
+
 import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { acceptFileLine } from "./accept-line.ts";
 import type { JumpClock } from "./jump-clock.ts";
 import type { TestEnv } from "./test-env.ts";
 
-/** As a person who has found out why: the line that the refusal names, into the file that it names. */
+/** As a person who has found out why: the value that the refusal names, into the file. */
 export function writeAcceptFile(testEnv: TestEnv, refusal: string): void {
-  const line = /accept [0-9a-f]{12}/.exec(refusal)?.[0];
-  assert.ok(line, refusal);
-  writeFileSync(join(testEnv.directory, "data", "accept-log"), `${line}\n`);
+  writeFileSync(join(testEnv.directory, "data", "accept-log"), `${acceptFileLine(refusal)}\n`);
 }
 
 export async function waitUntilAccepted(testEnv: TestEnv, clock: JumpClock): Promise<void> {

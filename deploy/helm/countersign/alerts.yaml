@@ -74,6 +74,13 @@ groups:
         annotations:
           summary: The audit log does not match its last signed checkpoint; all changes are refused until a person decides.
           runbook: docs/operate/alerts.md#countersignrecordsealed
+      - alert: CountersignRestored
+        expr: max(countersign_changes_stopped{cause="restore"}) == 1
+        for: 1m
+        labels: { severity: page }
+        annotations:
+          summary: The store was restored; all changes are refused until a person accepts that.
+          runbook: docs/operate/alerts.md#countersignrestored
       - alert: CountersignCheckpointOld
         # Changes stop after five minutes: somebody should know by then.
         expr: max by (namespace, pod) (countersign_component_down{part="checkpoints"}) == 1 or max by (namespace, pod) (countersign_audit_checkpoint_age_seconds) > 150

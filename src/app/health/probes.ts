@@ -48,6 +48,7 @@ export function probesOf(watched: ProbeSources, clusters: readonly string[]): re
   const startedAt = clock.now();
   const looks: Readonly<Record<Exclude<ComponentKind, "cluster">, Probe["look"]>> = {
     store: async () => (await checkStore(watched)) ?? refusing.store()?.message ?? null,
+    restore: () => refusing.restore()?.message ?? null,
     record: () => refusing.record()?.message ?? null,
     checkpoints: () => {
       const refusal = refusing.checkpoints();

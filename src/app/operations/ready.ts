@@ -12,8 +12,8 @@ export interface ReadinessState {
 
 /**
  * Returns 200 if all included components work. `exclude=NAME` leaves one out, and may be repeated.
- * `exclude=cluster` covers all clusters. `exclude=record` also covers checkpoints, clock and restart, which only block
- * changes. `exclude=messages` also covers a rejected Slack token, since people must still be told about it.
+ * `exclude=cluster` covers all clusters. `exclude=record` also covers restore, checkpoints, clock and restart, which only
+ * block changes. `exclude=messages` also covers a rejected Slack token, since people must still be told about it.
  * The process's own state can't be excluded. `changesStopped` always lists every reason why changes are refused.
  */
 export function readiness({ notServing, parts }: ReadinessState, query: URLSearchParams): WebResponse {
@@ -56,6 +56,6 @@ export function stoppedBy(parts: readonly ComponentHealth[]): readonly Stopped[]
 }
 
 const isOfRecord = ({ kind }: ComponentHealth): boolean =>
-  kind === "checkpoints" || kind === "clock" || kind === "restart";
+  kind === "restore" || kind === "checkpoints" || kind === "clock" || kind === "restart";
 
 const iso = (at: number): string => new Date(at).toISOString();

@@ -11,6 +11,8 @@ export interface RunningBot {
   proving(): Promise<Proving | null>;
   /** What the next pruning would take; nothing is changed by asking. */
   prunable(): Promise<Prunable>;
+  /** Makes it apply the accept files in its data directory now. */
+  takeAcceptances(): Promise<void>;
 }
 
 /** A bot that does not answer a question within this is taken for stuck. */
@@ -37,11 +39,12 @@ export async function findBot(dataDirectory: string): Promise<RunningBot | null>
     auditLog: () => auditLog(path),
     proving: async () => (await ask(path, "/audit/proving")) as Proving | null,
     prunable: async () => (await ask(path, "/audit/prunable")) as Prunable,
+    takeAcceptances: async () => void (await ask(path, "/accept", "POST")),
   };
 }
 
-async function ask(path: string, url: string): Promise<unknown> {
-  const response = await open(path, url);
+async function ask(path: string, url: string, method = "GET"): Promise<unknown> {
+  const response = await open(path, url, method);
   const body = await text(response);
   if (response.statusCode !== 200) throw new Error(`the running bot answered ${url} with ${response.statusCode ?? 0}`);
   return JSON.parse(body);
@@ -58,9 +61,9 @@ async function* auditLog(path: string): AsyncGenerator<Uint8Array> {
   }
 }
 
-function open(path: string, url: string): Promise<IncomingMessage> {
+function open(path: string, url: string, method = "GET"): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    const asked = request({ socketPath: path, path: url, method: "GET", agent: false }, (response) => {
+    const asked = request({ socketPath: path, path: url, method, agent: false }, (response) => {
       asked.setTimeout(0);
       resolve(response);
     });

@@ -1,11 +1,13 @@
 // Serves status and audit data to the command line on a Unix socket in the data directory.
 // Only the running bot has the store open.
+
 import { rmSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { connect } from "node:net";
 import { join, relative } from "node:path";
 import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
+import type { LogMismatch } from "../../audit/continuity.ts";
 import type { Log } from "../../core/ports/log.ts";
 import type { Stopped } from "../operations/ready.ts";
 
@@ -19,6 +21,8 @@ export interface ControlStatus {
   readonly backlog: { readonly count: number; readonly oldestCreatedAt: number | null };
   /** Why the audit log is locked, or null. */
   readonly sealed: string | null;
+  /** The same, for `countersign accept`. A bot of an earlier version leaves it out. */
+  readonly mismatch?: LogMismatch | null;
   /** Each reason why changes are refused at the moment, as in `/readyz`. */
   readonly changesStopped: readonly Stopped[];
 }
@@ -36,7 +40,7 @@ export type Prunable =
   | { readonly kind: "pruned"; readonly records: number; readonly requests: number; readonly others: number }
   | { readonly kind: "kept"; readonly why: string };
 
-/** The data behind the socket. No call changes anything, except that a checkpoint may be signed early. */
+/** The data behind the socket. A call can only make the bot do sooner what it would do anyway. */
 export interface ControlSource {
   readonly status: () => Promise<ControlStatus>;
   /** The log's lines in order, without newlines. */
@@ -44,6 +48,8 @@ export interface ControlSource {
   /** Signs what is new first; null while nothing can be signed. */
   readonly proving: () => Promise<Proving | null>;
   readonly prunable: () => Promise<Prunable>;
+  /** Applies the accept files in the data directory. The call itself accepts nothing. */
+  readonly takeAcceptances: () => Promise<void>;
 }
 
 export interface Control {
@@ -108,6 +114,8 @@ export async function listenForControl(of: {
 
 async function serve(source: ControlSource, request: IncomingMessage, response: ServerResponse): Promise<void> {
   request.resume();
+  if (request.method === "POST" && request.url === "/accept")
+    return source.takeAcceptances().then(() => send(response, 200, null));
   if (request.method !== "GET") return send(response, 405, { error: "Only GET is allowed." });
   switch (request.url) {
     case "/status":

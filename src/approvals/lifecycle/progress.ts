@@ -63,7 +63,9 @@ export function replanned(request: Request, event: Of<"replanned">, { now }: Lif
     );
   const [old, asked] = [request.requirement, event.requirement];
   const requirement = old === null ? asked : asked === null ? old : meetingEach(old, asked);
-  if (requirement === null) return changedUnseen(request, event, now);
+  // What has changed the objects of a restored request may be its own lost execution.
+  if (requirement === null || (request.restoredAt !== undefined && !event.narrowed))
+    return changedUnseen(request, event, now);
   const voided = activeVotes(request);
   const { asked: _, ...kept } = request;
   const called = request.called?.people.map(({ userId }) => userId) ?? [];

@@ -289,6 +289,40 @@ export const botEvents = {
       details: { says: "Record 17 is not what the checkpoint outside vouches for: nothing is pruned." },
     }),
   },
+  "store.restored": {
+    details: {
+      restore: text("The restore's id."),
+      takenAt: count("When the backup was taken, in ms since 1970. If that is not known, the time of its last entry."),
+      entries: count("How many entries its audit log had."),
+      head: text("The hash of the last of them."),
+      says,
+    },
+    required: ["restore", "takenAt", "entries", "head", "says"],
+    success: byBot({
+      code: "store.restored",
+      details: {
+        restore: "5d41402abc4b",
+        takenAt: sampleTime,
+        entries: 412,
+        head: sampleDigest,
+        says: "the store was restored from a backup of 2026-10-26 07:33 UTC",
+      },
+    }),
+    failure: "checkpoint.refused",
+  },
+  "restore.accepted": {
+    details: { restore: text("The restore's id."), by: text("Who accepted it."), says },
+    required: ["restore", "by", "says"],
+    success: byBot({
+      code: "restore.accepted",
+      details: {
+        restore: "5d41402abc4b",
+        by: "somebody on the bot's machine",
+        says: "Everything that happened after 2026-10-26 07:33 UTC is lost. No checkpoint shows how much that is.",
+      },
+    }),
+    failure: "checkpoint.refused",
+  },
   "checkpoint.refused": {
     details: { says },
     required: ["says"],

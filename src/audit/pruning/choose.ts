@@ -35,7 +35,12 @@ export function mayPruneRequest(request: Request, alive: Omit<InUse, "requests">
 }
 
 /** These explain later why content is missing, or why a locked log continued. */
-const keptCodes: ReadonlySet<string> = new Set(["log.pruned", "checkpoint.refused"]);
+const keptCodes: ReadonlySet<string> = new Set([
+  "log.pruned",
+  "checkpoint.refused",
+  "store.restored",
+  "restore.accepted",
+]);
 
 /** False for records that are kept forever. */
 export function isEverPrunable({ code, details }: AuditRecord): boolean {

@@ -110,5 +110,10 @@ export const botSentences = {
     },
     not: "nothing was pruned",
   },
+  "store.restored": { did: ({ details }) => [recordedMessage(details)], not: "the store was not restored" },
+  "restore.accepted": {
+    did: ({ details }) => [`${textAt(details, "by")} accepted the restore. ${recordedMessage(details)}`],
+    not: "a restore was not accepted",
+  },
   "checkpoint.refused": { did: () => ["the audit log is locked"], not: "the audit log is locked" },
 } as const satisfies Record<string, SentenceTemplate>;

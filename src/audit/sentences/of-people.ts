@@ -71,7 +71,7 @@ export const peopleSentences = {
   },
   "delegation.ended": {
     did: (record, names) =>
-      say`${names.of(textAt(record.details, "from"))} ended the delegation of ${groups(record)} to ${names.of(textAt(record.details, "to"))}`,
+      say`${record.actor === null ? "the bot" : names.of(textAt(record.details, "from"))} ended the delegation of ${groups(record)} to ${names.of(textAt(record.details, "to"))}`,
     not: "lent groups were not taken back",
   },
   "identity.begun": {

@@ -58,7 +58,7 @@ export const requestSentences = {
     not: "its card could not be posted",
   },
   "request.replanned": {
-    did: () => ["the change is different, so it needs new approvals"],
+    did: ({ details }) => [`${textAt(details, "says") || "the change is different"}, so it needs new approvals`],
     not: "it could not be planned again",
   },
   "request.cancelled": {

@@ -1,7 +1,9 @@
 // Checks that the audit log is intact and continues its last checkpoint.
+
 import { join } from "node:path";
 import { checkpointsIn, linesIn, verifierFrom } from "../../audit/files.ts";
 import { verifyLog } from "../../audit/verify.ts";
+import { acceptCommand } from "../../core/files/accept-command.ts";
 import { hasStore } from "../../store/offline.ts";
 import { hasLog } from "../../store/postgres/offline.ts";
 import { readStoredAuditLines, wrongStoreOf } from "../audit.ts";
@@ -21,7 +23,7 @@ export const checkAuditLog: Check = async ({ config, bot, database, env }) => {
       fail(
         what,
         bot.status.sealed,
-        "Run countersign audit verify, then follow docs/security/audit-log.md, “Recovery”.",
+        `Run countersign audit verify and \`${acceptCommand("")}\`, then follow docs/security/audit-log.md, “Recovery”.`,
       ),
     ];
   const verifier = await verifierFrom(join(directory, "keys", "audit.vkey"));

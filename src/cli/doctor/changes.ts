@@ -1,15 +1,25 @@
-// Checks whether the running bot refuses changes, and names the runbook for each cause.
+// Checks whether the bot refuses changes, and names the runbook for each cause.
+
+import { acceptCommand } from "../../core/files/accept-command.ts";
+import { checkRestoreAccepted, restoreIn } from "../../core/records/store-restore.ts";
+import { readStoredSetting } from "./accepted.ts";
 import { type Check, fail, ok, warn } from "./finding.ts";
 
 const what = "changes";
 
-export const checkChanges: Check = async ({ bot }) => {
-  if (bot === null) return [];
+export const checkChanges: Check = async (context) => {
+  const { bot } = context;
+  if (bot === null) {
+    const restore = restoreIn(await readStoredSetting(context, "restored"));
+    const refusal = restore?.acceptedAt === undefined ? checkRestoreAccepted(restore) : null;
+    return refusal === null ? [] : [fail(`${what}, restore`, refusal.message, refusal.hint)];
+  }
   // A running bot of the previous version does not report this.
   const { changesStopped = [] } = bot.status as Partial<typeof bot.status>;
   if (changesStopped.length === 0) return [ok(what, "The running bot accepts changes.")];
   return changesStopped.map(({ cause, since, says, runbook }) => {
     const finding = cause === "halt" ? warn : fail;
-    return finding(`${what}, ${cause}`, `Refused since ${since}: ${says}`, `Runbook: ${runbook}`);
+    const accept = cause === "restore" ? `See what is lost, and how to accept it: \`${acceptCommand("")}\`. ` : "";
+    return finding(`${what}, ${cause}`, `Refused since ${since}: ${says}`, `${accept}Runbook: ${runbook}`);
   });
 };

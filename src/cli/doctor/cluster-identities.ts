@@ -1,6 +1,5 @@
 // Checks that each cluster is the one that was accepted under its name.
-import { acceptFile } from "../../app/stored-policy.ts";
-import { acceptClusterLine, formatReplaced, replacedBy } from "../../core/policy/replaced-cluster.ts";
+import { acceptClusterCommand, formatReplaced, replacedBy } from "../../core/policy/replaced-cluster.ts";
 import { identitiesIn } from "../../core/records/cluster-identity.ts";
 import { readStoredSetting } from "./accepted.ts";
 import { type Check, fail, ok } from "./finding.ts";
@@ -22,7 +21,7 @@ export const checkClusterIdentities: Check = async (context) => {
     const other = stored.uid !== "" && uid !== stored.uid ? uid : stored.other;
     if (other === "") return stored.uid === "" ? [] : [ok(what, `It is the accepted one, with the uid ${uid}.`)];
     const replaced = replacedBy(all, { cluster, uid: other }, names);
-    const fix = `Correct the kubeconfig and restart the bot. If the change is meant, type in Slack: \`/ops policy apply because …\`. If nobody can approve it, write "${acceptClusterLine(replaced)}" into ${acceptFile(config)} and restart the bot.`;
+    const fix = `Correct the kubeconfig and restart the bot. If the change is meant, type in Slack: \`/ops policy apply because …\`. If nobody can approve it, run \`${acceptClusterCommand(replaced)}\`.`;
     return [fail(what, `${formatReplaced(replaced)} The bot changes nothing there until that is approved.`, fix)];
   });
 };

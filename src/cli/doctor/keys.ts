@@ -38,13 +38,22 @@ export const checkKeys: Check = async (context) => {
   return [ok(what, `${[...needed, "audit.vkey"].join(", ")} exist and match the store.`)];
 };
 
+/** The keys without which the bot does not start: missing ones, and an encryption key that is not the store's. */
+export async function keysToAccept(context: Pick<CheckContext, "config" | "database">): Promise<readonly KeyName[]> {
+  const directory = context.config.dataDirectory;
+  const store = storeOf(context);
+  const missing = missingKeys(directory, (await store.isAsked()) ? keyNames : firstKeys);
+  const isOther = checkEncryptionKey({ directory, isShared: false }, await store.setting("requests-key")).length > 0;
+  return isOther ? ["requests.key", ...missing] : missing;
+}
+
 interface StoreAtRest {
   isBegun(): boolean | Promise<boolean>;
   isAsked(): boolean | Promise<boolean>;
   setting(name: string): string | null | Promise<string | null>;
 }
 
-function storeOf({ config: { dataDirectory }, database }: CheckContext): StoreAtRest {
+function storeOf({ config: { dataDirectory }, database }: Pick<CheckContext, "config" | "database">): StoreAtRest {
   if (database === null)
     return {
       isBegun: () => storedHead(dataDirectory) !== null,

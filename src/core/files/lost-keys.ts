@@ -1,7 +1,9 @@
 // Detects missing keys in the data directory, explains the loss, and reads an operator's consent to new keys.
+
 import { existsSync, readFileSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { copiedLine } from "../text/decode-text.ts";
+import { acceptCommandWhileDown } from "./accept-command.ts";
 
 /** `audit.vkey` is not among them: it is written again from its private half. */
 export const keyNames = ["requests.key", "secret-tags.key", "audit.pem"] as const;
@@ -29,6 +31,11 @@ const costs: Readonly<Record<KeyName, string>> = {
 export const acceptKeysFile = (directory: string): string => join(directory, "accept-keys");
 
 export const acceptKeysLine = (names: readonly KeyName[]): string => `accept new ${names.join(" ")}`;
+
+export const acceptKeysCommand = (names: readonly KeyName[]): string =>
+  acceptCommandWhileDown(`keys ${names.join(" ")}`);
+
+export const costOfNewKeys = (names: readonly KeyName[]): string => names.map((name) => costs[name]).join("; ");
 
 export function missingKeys(directory: string, among: readonly KeyName[]): readonly KeyName[] {
   return among.filter((name) => !existsSync(join(directory, "keys", name)));
@@ -75,10 +82,9 @@ export function lostText({ directory }: Pick<KeyLocation, "directory">, missing:
 
 export function putBackText(of: KeyLocation, names: readonly KeyName[]): string {
   const where = of.isShared ? "from another replica, which has the same keys, or from the backup" : "from the backup";
-  const cost = [...new Set(names.map((name) => costs[name]))].join("; ");
   const lost = of.isShared ? "Where no replica and no backup has them" : "Without a backup";
-  const accept = `write “${acceptKeysLine(names)}” into ${acceptKeysFile(of.directory)} and start the bot again`;
-  return `Put ${names.join(", ")} back ${where}. ${lost}: ${accept}; ${cost}.${formatAcceptanceMismatch(of, names)}`;
+  const accept = `run ${acceptKeysCommand(names)}, and start the bot again`;
+  return `Put ${names.join(", ")} back ${where}. ${lost}: ${accept}; ${costOfNewKeys(names)}.${formatAcceptanceMismatch(of, names)}`;
 }
 
 /** Explains an accept-keys file that exists but does not cover these keys. Otherwise returns "". */

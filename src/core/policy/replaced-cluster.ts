@@ -1,4 +1,5 @@
 // Describes another cluster that answers under an accepted name, in the same words wherever people meet it.
+import { acceptCommand } from "../files/accept-command.ts";
 import type { ClusterIdentities, ReplacedCluster } from "../records/cluster-identity.ts";
 
 /** `names` are the configured clusters. The identity of a removed name stays, in case the name comes back. */
@@ -23,6 +24,6 @@ export function formatReplaced({ cluster, accepted, answered, knownAs }: Replace
   return knownAs === null ? what : `${what} It is the cluster ${knownAs}.`;
 }
 
-/** For `accept-policy`, when nobody can approve. */
-export const acceptClusterLine = ({ cluster, answered }: ReplacedCluster): string =>
-  `accept cluster ${cluster} ${answered}`;
+/** For when nobody can approve. */
+export const acceptClusterCommand = ({ cluster, answered }: ReplacedCluster): string =>
+  acceptCommand(`cluster ${cluster} ${answered}`);

@@ -9,6 +9,7 @@ export type ComponentKind =
   | "token"
   | "inbound"
   | "messages"
+  | "restore"
   | "record"
   | "checkpoints"
   | "clock"

@@ -91,11 +91,8 @@ export interface Tx {
   };
   readonly outbox: Pick<OutboxReads, "sent"> & {
     put(message: OutboxMessage): Promise<void>;
-    /**
-     * Makes the cards of pending requests be posted again. After a restore, Slack shows newer cards than the store
-     * knows.
-     */
-    forgetCards(): Promise<void>;
+    /** Gives up on waiting cards and edits. After a restore, Slack shows newer ones than the store knows. */
+    dropEdits(): Promise<void>;
   };
   readonly jobs: JobReads & {
     /** The same id twice is one job; a later `dueAt` does not move an earlier one, and nothing changes its place in line. */
@@ -158,6 +155,7 @@ export interface Tx {
   readonly signIns: SignInReads & {
     /** Erases what expired sign-ins held between two pages. */
     eraseExpired(): Promise<void>;
+    removeAll(): Promise<void>;
     /** Also removes the sign-ins that ended at least an hour ago. */
     insert(signIn: SignIn): Promise<void>;
     /** Compare-and-set on `revision`, as for requests. */
@@ -223,6 +221,7 @@ export type SettingName =
   | "signing-key-id"
   | "pruning-reached"
   | "log-tree"
+  | "restored"
   | "upgrade-windows"
   | "campaign";
 

@@ -105,6 +105,8 @@ export const auditCodes = {
   "post.altered": "A post of the bot was found edited or deleted by somebody else.",
   "log.pruned":
     "The words of old records and requests are to be removed, as retention has it: recorded and signed before.",
+  "store.restored": "The store was restored from a backup, or has lost entries. It is the first entry after that.",
+  "restore.accepted": "A person accepted a restore, so changes are allowed again.",
   "checkpoint.refused": "The log does not continue its last outside checkpoint: nothing is signed.",
 } as const;
 

@@ -237,6 +237,8 @@ export interface Request {
   readonly brokenGlass?: BreakGlassUse;
   /** It ended as done without running, since its goal was reached. `by` is null where no request may be named. */
   readonly alreadyDone?: { readonly by: RequestId | null };
+  /** When the backup was restored in which it was open. It may have run after that backup, and had other cards. */
+  readonly restoredAt?: number;
   /** Whether something keeps it from starting; `says` names that. Only meaningful while it is approved. */
   readonly onHold?: boolean;
   /** One sentence about the end, or what it waits for. */

@@ -171,7 +171,10 @@ export function replacedCard(request: Request, changed: readonly string[]): Mess
   ]);
 }
 
-function runParts({ under, plan, state, askedIn }: Request): readonly Part[] {
+function runParts({ under, plan, state, askedIn, restoredAt }: Request): readonly Part[] {
+  const restored = "This request is from a restored backup. Its earlier card shows whether it has run or ended since.";
+  if (restoredAt !== undefined && (state === "planned" || state === "pending"))
+    return [{ kind: "text", icon: "warn", text: [restored] }];
   if (state === "verifying" && (runbookChangeIn(plan)?.repeat === null || plan.end?.canary !== undefined))
     return [{ kind: "text", text: ["Its progress is in ", { kind: "channel", channelId: askedIn.channelId }, "."] }];
   if (under === undefined) return [];

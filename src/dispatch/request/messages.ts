@@ -19,8 +19,9 @@ import { voteNoteMessage } from "../render/vote-note.ts";
 import { asHalted, formatHalt } from "./on-hold.ts";
 
 /** One living message per version: what was voted on is never edited into something else. */
-export function cardKey(request: Pick<Request, "id" | "version" | "moves">): string {
-  const key = request.version === 1 ? `card:${request.id}` : `card:${request.id}:${request.version}`;
+export function cardKey(request: Pick<Request, "id" | "version" | "moves" | "restoredAt">): string {
+  const first = request.version === 1 ? `card:${request.id}` : `card:${request.id}:${request.version}`;
+  const key = request.restoredAt === undefined ? first : `${first}:restored-${request.restoredAt}`;
   return request.moves === undefined ? key : `${key}:moved-${request.moves}`;
 }
 

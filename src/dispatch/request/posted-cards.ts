@@ -75,18 +75,11 @@ export async function adoptPosted(deps: Deps, signal: AbortSignal): Promise<void
   }
 }
 
-/**
- * Periodically records cards whose record failed or whose sender died, or nobody could ever vote on them. It also
- * reposts cards after a person has unlocked a restored audit log.
- */
+/** Periodically records cards whose record failed or whose sender died, or nobody could ever vote on them. */
 export async function sweepCards(deps: Deps, signal: AbortSignal): Promise<void> {
-  let wasLocked = deps.checkChangesAllowed() !== null;
   while (!signal.aborted) {
     await deps.clock.wait(sweepMs, signal);
     if (signal.aborted) return;
-    const isLocked = deps.checkChangesAllowed() !== null;
-    if (wasLocked && !isLocked) await adoptPosted(deps, signal);
-    wasLocked = isLocked;
     try {
       const waiting = await deps.store.requests.list({ states: ["planned"], limit: maxSwept });
       for (const request of waiting) await adopt(deps, request);

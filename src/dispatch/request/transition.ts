@@ -112,21 +112,27 @@ async function stepStored(
       if (isRefusal(next)) return next;
       const refusal = (await options.also?.(tx, next.request)) ?? null;
       if (refusal !== null) return refusal;
-      if (!(await tx.requests.replace(next.request, request.revision)))
-        throw new Error(`request ${id} changed within its own transaction`);
-      await onTransition(deps, tx, next.request);
-      await syncTemporaryChange(deps, tx, next.request);
-      await stopSyncLater(tx, next.request, context.now);
-      await scheduleCheck(tx, next.request, context.now);
       if (event.kind === "replanned" && next.request.version !== request.version)
         await tx.outbox.put(replacedCardOf(request, event.changed));
-      await writeEffects(deps, tx, next.request, next.effects);
-      await syncAutoUndo(deps, tx, next.request);
-      if (isOver(next.request)) await tx.jobs.drop(id, ["remind", "expire", "recover"]);
+      await storeStep(deps, tx, { before: request, next, now: context.now });
       return next;
     },
     { request: id },
   );
+}
+
+/** `before` must have been read in this transaction. */
+export async function storeStep(deps: Deps, tx: Tx, step: { before: Request; next: Stepped; now: number }) {
+  const { request, effects } = step.next;
+  if (!(await tx.requests.replace(request, step.before.revision)))
+    throw new Error(`request ${request.id} changed within its own transaction`);
+  await onTransition(deps, tx, request);
+  await syncTemporaryChange(deps, tx, request);
+  await stopSyncLater(tx, request, step.now);
+  await scheduleCheck(tx, request, step.now);
+  await writeEffects(deps, tx, request, effects);
+  await syncAutoUndo(deps, tx, request);
+  if (isOver(request)) await tx.jobs.drop(request.id, ["remind", "expire", "recover"]);
 }
 
 /** Writes the effects of a transition in their order: audit records, jobs, locks and messages. */

@@ -2,7 +2,7 @@
 import type { Feature } from "../../dispatch/feature.ts";
 import { advanceAccessReview } from "./job.ts";
 import { accessReviewsPort } from "./port.ts";
-import { beginAccessReview } from "./stored.ts";
+import { beginAccessReview, endAccessReview, storedAccessReview } from "./stored.ts";
 
 export const accessReviewsFeature: Feature = {
   name: "access-reviews",
@@ -11,6 +11,11 @@ export const accessReviewsFeature: Feature = {
     return () => ({ accessReviews });
   },
   jobs: { campaign: advanceAccessReview },
+  async onRestore(deps, tx) {
+    // Its deadline would revoke what reviewers have kept since the backup.
+    const review = await storedAccessReview(tx);
+    if (review !== null && review.state !== "over") await endAccessReview(deps, tx, review, null);
+  },
   async onSetting(deps, tx, request, { setting, after }) {
     if (setting === "access-review") await beginAccessReview(deps, tx, request, after);
   },

@@ -4,6 +4,7 @@ import { membershipIn } from "../../core/records/membership.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { noSuchSystem } from "../../dispatch/plan/prepare.ts";
+import { resetGrantsAfterRestore } from "./after-restore.ts";
 import { endGrant, restoreGrantJobs, watchGrant } from "./expiry-jobs.ts";
 import { makeTokenFirst } from "./make-token.ts";
 import { membershipEffect } from "./membership.ts";
@@ -30,6 +31,7 @@ export const accessFeature: Feature = {
     "grant-end": ({ deps }, job) => endGrant(deps, job),
   },
   start: restoreGrantJobs,
+  onRestore: resetGrantsAfterRestore,
   onTransition: syncGrantWithRequest,
   beforeChange: makeTokenFirst,
   effect(deps, id, change) {

@@ -4,6 +4,7 @@ import type { SentAlert } from "../../core/records/alert.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { alertSenders } from "../../dispatch/decide/alert-firing.ts";
 import type { Feature } from "../../dispatch/feature.ts";
+import { unconfirmSeveritiesAfterRestore } from "./after-restore.ts";
 import { alertRoute } from "./alert-webhook.ts";
 import { handleChannelEvent } from "./channel-events.ts";
 import { checkAlerts, startAlertChecks } from "./check-alerts.ts";
@@ -50,6 +51,7 @@ export const incidentsFeature: Feature = {
     return { routes: [alertRoute({ token, senders: () => alertSenders(deps), take })] };
   },
   start: startAlertChecks,
+  onRestore: unconfirmSeveritiesAfterRestore,
   async onRecorded(deps, tx, request, records) {
     await noteRequestInIncident(deps, tx, request, records);
     await bindToIncident(deps, tx, request);

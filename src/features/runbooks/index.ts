@@ -4,6 +4,7 @@ import { runbookChangeIn } from "../../core/records/plan.ts";
 import { isOver } from "../../core/records/request.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { advanceRun } from "./advance.ts";
+import { endRunsAfterRestore } from "./after-restore.ts";
 import { stopRun } from "./control.ts";
 import { checkRequestGate } from "./gate.ts";
 import { stepVerbs } from "./model/step-verbs.ts";
@@ -43,6 +44,7 @@ export const runbooksFeature: Feature = {
   },
   internalVerbs: stepVerbs,
   jobs: { run: advanceRun, schedule: scheduleDue },
+  onRestore: endRunsAfterRestore,
   checkStart: checkRequestGate,
   async onTransition({ clock }, tx, request) {
     const { id, under } = request;

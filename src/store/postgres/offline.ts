@@ -1,5 +1,7 @@
 // Reads a PostgreSQL database without opening a store: the audit log's lines and any table's rows, page by page.
+
 import type { Client } from "pg";
+import type { StoredLine } from "../../core/ports/store.ts";
 import type { AuditHead } from "../backend.ts";
 import type { StoredTable } from "../offline.ts";
 import type { Row, SqlValue } from "../worker-messages.ts";
@@ -21,6 +23,13 @@ export async function* storedLinesOn(options: Options): AsyncGenerator<string> {
     yield* page.lines;
     after = page.last;
   }
+}
+
+/** As `storedPage` of a data directory. */
+export async function storedPageOn(options: Options, afterSeq: number, limit: number): Promise<readonly StoredLine[]> {
+  const page = { sql: "SELECT seq, line FROM audit WHERE seq > ? ORDER BY seq LIMIT ?", params: [afterSeq, limit] };
+  const [read] = await withOwnConnection(options, (client) => send(client, [page]));
+  return (read?.rows ?? []).map(({ seq, line }) => ({ seq: Number(seq), line: String(line) }));
 }
 
 /** Whether a bot has ever written into the database. */

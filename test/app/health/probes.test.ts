@@ -11,6 +11,7 @@ import { pause } from "../../support/pause.ts";
 
 const now = 1_800_000_000_000;
 const nothingRefused: ChangeBlockers = {
+  restore: () => null,
   record: () => null,
   checkpoints: () => null,
   clock: () => null,

@@ -1,0 +1,119 @@
+// Refuses all changes after a restore of the store, until it is recorded, reset and accepted by a person.
+// Each step is one transaction that stores its own end, so a crash or a second replica repeats none and skips none.
+import { type AcceptableRestores, acceptanceValueFor } from "../audit/acceptance.ts";
+import type { JsonObject } from "../core/json/json.ts";
+import type { Clock } from "../core/ports/clock.ts";
+import type { Store, Tx } from "../core/ports/store.ts";
+import type { AuditCode, AuditRecord } from "../core/records/audit.ts";
+import {
+  checkRestoreAccepted,
+  formatLost,
+  formatRestore,
+  type LogLoss,
+  restoreIn,
+  type StoreRestore,
+} from "../core/records/store-restore.ts";
+import type { Refusal } from "../core/refusal.ts";
+import { appendAudit } from "../dispatch/append-audit.ts";
+import { plainEvent } from "../dispatch/audit-events.ts";
+
+export const byAdmin = "somebody on the bot's machine";
+
+interface RestoresOptions {
+  readonly store: Store;
+  readonly clock: Clock;
+  /** null: no bot has looked it up yet. */
+  readonly auditChannel: (tx: Tx) => Promise<string | null>;
+}
+
+export class Restores implements AcceptableRestores {
+  readonly #options: RestoresOptions;
+  #known: StoreRestore | null = null;
+  #reset: (() => Promise<void>) | null = null;
+  #noticed = "";
+
+  constructor(options: RestoresOptions) {
+    this.#options = options;
+  }
+
+  refusal(): Refusal | null {
+    return checkRestoreAccepted(this.#known);
+  }
+
+  waiting(): StoreRestore | null {
+    return this.#known?.acceptedAt === undefined ? this.#known : null;
+  }
+
+  needsReset(): boolean {
+    return this.#known !== null && this.#known.isReset !== true;
+  }
+
+  /** From now on `refresh` calls `reset` where that is due. */
+  resetWith(reset: () => Promise<void>): Promise<void> {
+    this.#reset = reset;
+    return this.refresh();
+  }
+
+  /** Reads what is stored, and takes the steps that need no person. */
+  async refresh(): Promise<void> {
+    const { store } = this.#options;
+    const read = async () => restoreIn(await store.settings.get("restored"));
+    this.#known = await read();
+    if (this.#known !== null && this.#known.isRecorded !== true) await store.transact((tx) => this.#record(tx));
+    if (this.#reset === null || !this.needsReset()) return;
+    await this.#reset();
+    this.#known = await read();
+  }
+
+  async noticeLoss(loss: LogLoss): Promise<void> {
+    if (loss.key === this.#noticed) return;
+    const { store, clock } = this.#options;
+    const head = await store.audit.head();
+    await store.transact(async (tx) => {
+      const stored = restoreIn(await tx.settings.get("restored"));
+      if (stored?.loss?.key === loss.key) return;
+      const isWaiting = stored !== null && stored.acceptedAt === undefined;
+      // A snapshot may have been taken after the reset, and hold the vote forms that were used since.
+      const next = isWaiting ? { ...stored, loss, isReset: false } : detectedRestore(loss, head, clock.now());
+      await tx.settings.set("restored", next);
+      await this.#record(tx);
+    });
+    await this.refresh();
+    this.#noticed = loss.key;
+  }
+
+  async accept(id: string, { halts }: { readonly halts: boolean }): Promise<void> {
+    const { store, clock } = this.#options;
+    await store.transact(async (tx) => {
+      const stored = restoreIn(await tx.settings.get("restored"));
+      if (stored?.id !== id || stored.acceptedAt !== undefined) return;
+      await this.#append(tx, "restore.accepted", { restore: id, by: byAdmin, says: formatLost(stored) });
+      await tx.settings.set("restored", { ...stored, acceptedAt: clock.now() });
+      if (!halts || (await tx.settings.get("halted")) !== null) return;
+      const after = { by: byAdmin, at: clock.now(), reason: "the store was restored" };
+      await this.#append(tx, "setting.changed", { setting: "halted", before: null, after, why: after.reason });
+      await tx.settings.set("halted", after);
+    });
+    await this.refresh();
+  }
+
+  async #record(tx: Tx): Promise<void> {
+    const stored = restoreIn(await tx.settings.get("restored"));
+    if (stored === null || stored.isRecorded === true) return;
+    const { id: restore, takenAt, entries, head } = stored;
+    await this.#append(tx, "store.restored", { restore, takenAt, entries, head, says: formatRestore(stored) });
+    await tx.settings.set("restored", { ...stored, isRecorded: true });
+  }
+
+  async #append(tx: Tx, code: AuditCode, details: JsonObject): Promise<void> {
+    const event = plainEvent(code, { actor: null, details });
+    const channel = await this.#options.auditChannel(tx);
+    await (channel === null ? tx.audit.append(event) : appendAudit(tx, event, channel));
+  }
+}
+
+/** Its id is the value that accepts the log, so `accept log` and `accept restore` are the same for it. */
+export function detectedRestore(loss: LogLoss, head: AuditRecord | null, at: number): StoreRestore {
+  const [id, takenAt, entries] = [acceptanceValueFor(loss.why), head?.at ?? 0, (head?.seq ?? -1) + 1];
+  return { id, at, takenAt, entries, head: head?.hash ?? "", isDetected: true, loss };
+}

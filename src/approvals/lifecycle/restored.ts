@@ -1,0 +1,76 @@
+// The two steps of a request that was open in a restored backup: it needs its approvals again, or it ends.
+
+import type { Nonce } from "../../core/ids.ts";
+import { activeVotes, isUnmerged, type Request, voidBreakGlassUse } from "../../core/records/request.ts";
+import { formatRemainingNeed } from "../quorum/format-need.ts";
+import { audit } from "./audit-events.ts";
+import type { Effect, Stepped } from "./events.ts";
+import { digestJob, expireJob } from "./jobs.ts";
+import { voidedEffects, voidVotes } from "./progress.ts";
+
+const why = "the bot's store was restored from a backup";
+
+/** The nonce is new too: a version with the next number may have existed after the backup, with forms of its own. */
+export function reopened(request: Request, { nonce, now }: { readonly nonce: Nonce; readonly now: number }): Stepped {
+  const { requirement } = request;
+  if (requirement === null) throw new Error(`${request.id} has no approvals to ask for again`);
+  const voided = activeVotes(request);
+  const { asked: _, looking: __, ...kept } = request;
+  const next: Request = {
+    ...voidBreakGlassUse(kept, now),
+    revision: request.revision + 1,
+    version: request.version + 1,
+    nonce,
+    restoredAt: now,
+    state: "planned",
+    votes: voidVotes(request, voided, now),
+    postedAt: null,
+    quorumAt: null,
+    startBy: null,
+    says: formatRemainingNeed(requirement.need, []),
+  };
+  const whom = new Map([request.requester, ...voided.map(({ voter }) => voter)].map((one) => [one.userId, one]));
+  const effects: Effect[] = [
+    audit("request.replanned", next, { details: { before: request.plan.digest, lines: [], says: why } }),
+    ...voidedEffects(next, voided, why),
+    expireJob(next, next.expiresAt),
+    { kind: "free-locks" },
+    { kind: "card" },
+    { kind: "tell", whom: [...whom.values()], says: `${request.id} needs all its approvals again, because ${why}.` },
+    ...digestOf(request, next, now),
+  ];
+  return { request: next, effects };
+}
+
+/** The end gets a card of its own: the old one may show what happened after the backup. */
+export function endedByRestore(request: Request, now: number): Stepped {
+  const state = request.state === "verifying" && !isUnmerged(request) ? "unconfirmed" : "unknown";
+  const says =
+    state === "unconfirmed"
+      ? `It was written, and is no longer watched, because ${why}.`
+      : `It does not run, because ${why}. It may have run after that backup: check before you request it again.`;
+  const next: Request = {
+    ...request,
+    revision: request.revision + 1,
+    restoredAt: now,
+    state,
+    execution: fencedOff(request),
+    endedAt: now,
+    startBy: null,
+    says,
+  };
+  const ended = audit("execution.ended", next, { outcome: "failed", details: { state, says } });
+  return { request: next, effects: [ended, { kind: "free-locks" }, { kind: "card" }, ...digestOf(request, next, now)] };
+}
+
+/** Its holder can record nothing more. Its first change counts as possibly sent, so that a temporary one is undone. */
+function fencedOff({ execution, plan }: Request): Request["execution"] {
+  if (execution === null) return null;
+  const unsure = { index: 0, object: plan.title, state: "unknown", says: "It may have been sent." } as const;
+  const steps = execution.steps.length > 0 ? execution.steps : [{ ...unsure, resourceVersion: null, auditId: null }];
+  return { ...execution, fence: execution.fence + 1, steps };
+}
+
+function digestOf(before: Request, next: Request, now: number): readonly Effect[] {
+  return before.state === "pending" && (before.asked?.userIds.length ?? 0) > 0 ? [digestJob(next, now)] : [];
+}

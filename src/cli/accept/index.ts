@@ -1,0 +1,78 @@
+// `countersign accept`: prints what waits for an admin's decision, or accepts one thing by its exact value.
+
+import { findBot } from "../../app/server/control-client.ts";
+import { acceptCommand } from "../../core/files/accept-command.ts";
+import { redact } from "../../core/secrets/secrets.ts";
+import { parseOptions } from "../../core/text/cli-options.ts";
+import { hasStore, isInUse } from "../../store/offline.ts";
+import { hasLog } from "../../store/postgres/offline.ts";
+import { UsageError } from "../args.ts";
+import { wrongStoreOf } from "../audit.ts";
+import type { CliRun } from "../commands.ts";
+import { namedDatabase } from "../database.ts";
+import { configFile, readConfig } from "../settings.ts";
+import { pinOptions, withPinFlags, withPins } from "../store-pins.ts";
+import { acceptKeys } from "./keys.ts";
+import { acceptLog, acceptRestore } from "./log.ts";
+import { acceptClusterUid, acceptPolicy } from "./settings.ts";
+import type { AcceptContext, Answer } from "./take.ts";
+import { findWaiting, formatWaiting } from "./waiting.ts";
+
+const switches = {
+  halt: { type: "boolean" },
+  "keep-policy": { type: "boolean" },
+  replace: { type: "boolean" },
+} as const;
+type Switches = Partial<Record<keyof typeof switches, boolean>>;
+
+export const accept: CliRun = async (argv, env) => {
+  const answer = await answerAccept(argv, env);
+  if (answer.kind === "refused") process.stderr.write(redact(`${answer.says} Nothing was accepted.\n${answer.hint}\n`));
+  else process.stdout.write(redact(`${answer.says}\n`));
+  return answer.kind === "refused" ? 1 : 0;
+};
+
+export async function answerAccept(argv: readonly string[], given: NodeJS.ProcessEnv): Promise<Answer> {
+  const { values, positionals } = parseOptions({
+    args: [...argv],
+    options: { config: { type: "string" }, ...pinOptions, ...switches },
+    allowPositionals: true,
+    strict: true,
+  });
+  const run = commandOf(positionals, values);
+  const env = withPinFlags(given, values);
+  return run(await openContext(configFile(values.config, env), env));
+}
+
+/** Throws a usage error before anything is read. */
+function commandOf(words: readonly string[], flags: Switches): (context: AcceptContext) => Promise<Answer> {
+  const [what, ...named] = words;
+  const [first = "", second = ""] = named;
+  const owners = { halt: "restore", "keep-policy": "restore", replace: "keys" } as const;
+  for (const [flag, owner] of Object.entries(owners))
+    if (flag in flags && what !== owner) throw new UsageError(`--${flag} belongs to accept ${owner}.`);
+  if (what === undefined) return async (context) => ({ kind: "done", says: formatWaiting(await findWaiting(context)) });
+  if (what === "restore" && named.length === 1)
+    return (context) => acceptRestore(context, first, { halts: "halt" in flags, keepsPolicy: "keep-policy" in flags });
+  if (what === "log" && named.length === 1) return (context) => acceptLog(context, first);
+  if (what === "policy" && named.length === 1) return (context) => acceptPolicy(context, first);
+  if (what === "cluster" && named.length === 2) return (context) => acceptClusterUid(context, first, second);
+  if (what === "keys" && named.length > 0)
+    return (context) => acceptKeys(context, named, { replaces: "replace" in flags });
+  throw new UsageError(`Name exactly what you accept. This prints the whole command: ${acceptCommand("")}`);
+}
+
+/** Throws where there is no store, so that a wrong directory does not get an empty one. */
+async function openContext(file: string, env: NodeJS.ProcessEnv): Promise<AcceptContext> {
+  const config = withPins(readConfig(file), env);
+  const { dataDirectory } = config;
+  const database = namedDatabase(config, env);
+  const elsewhere = await wrongStoreOf(config, database);
+  if (elsewhere !== null) throw new Error(elsewhere);
+  if (!(database === null ? hasStore(dataDirectory) : await hasLog(database)))
+    throw new Error(
+      `No store found in ${database?.settings.address.where ?? dataDirectory}, so nothing waits to be accepted. Give this command the options that pin the bot's store.`,
+    );
+  const bot = await findBot(dataDirectory);
+  return { config, database, bot, isStarting: bot === null && database === null && isInUse(dataDirectory) };
+}

@@ -1,0 +1,68 @@
+// Accepts new keys in the place of lost or replaced ones.
+
+import { existsSync, renameSync } from "node:fs";
+import { join } from "node:path";
+import { acceptCommand } from "../../core/files/accept-command.ts";
+import { acceptKeysFile, acceptKeysLine, costOfNewKeys, type KeyName, keyNames } from "../../core/files/lost-keys.ts";
+import { errorMessage } from "../../core/text/error-message.ts";
+import { systemClock } from "../../core/time/system-clock.ts";
+import { UsageError } from "../args.ts";
+import { keysToAccept } from "../doctor/keys.ts";
+import { type AcceptContext, type Answer, notWaiting, take } from "./take.ts";
+
+export async function acceptKeys(
+  context: AcceptContext,
+  typed: readonly string[],
+  { replaces }: { readonly replaces: boolean },
+): Promise<Answer> {
+  const named = typed.flatMap((word) => word.split(",")).filter((word) => word !== "");
+  const unknown = named.find((word) => !keyNames.some((name) => name === word));
+  if (unknown !== undefined || named.length === 0)
+    throw new UsageError(`There is no key “${unknown ?? ""}”. The keys are ${keyNames.join(", ")}.`);
+  const names = keyNames.filter((name) => named.includes(name));
+  const refusal = checkNamed(context, { names, waiting: await keysToAccept(context), replaces });
+  if (refusal !== null) return refusal;
+  const { dataDirectory } = context.config;
+  const aside = replaces ? names.flatMap((name) => setAside(join(dataDirectory, "keys", name))) : [];
+  const kept = aside.length === 0 ? "" : `\nThe old keys are now ${aside.join(", ")}. Older backups need them.`;
+  const next = names.includes("audit.pem") ? `\nNext, accept the log: ${acceptCommand("")}` : "";
+  return take(context, {
+    file: acceptKeysFile(dataDirectory),
+    line: acceptKeysLine(names),
+    // Opening the store makes the keys, and records that.
+    apply: async () => undefined,
+    accepted: `Accepted new keys: ${names.join(", ")}; ${costOfNewKeys(names)}.${kept}${next}`,
+    later: "The running bot keeps the keys that it has read. It makes and records the new ones at its next start.",
+  });
+}
+
+interface Named {
+  readonly names: readonly KeyName[];
+  readonly waiting: readonly KeyName[];
+  readonly replaces: boolean;
+}
+
+function checkNamed({ bot, isStarting }: AcceptContext, { names, waiting, replaces }: Named): Answer | null {
+  if (replaces && (bot !== null || isStarting)) {
+    const hint = "Stop the bot first. In the chart: maintenance.enabled=true";
+    return { kind: "refused", says: "A running bot would go on with the old keys.", hint };
+  }
+  const left = waiting.filter((name) => !names.includes(name));
+  if (left.length > 0) return notWaiting(`The store also needs ${left.join(", ")}: put that back, or name it too.`);
+  const intact = names.filter((name) => !waiting.includes(name));
+  if (replaces || intact.length === 0) return null;
+  const hint = `To replace it all the same: ${acceptCommand(`keys ${names.join(" ")} --replace`)}`;
+  return { kind: "refused", says: `The store has no problem with ${intact.join(", ")}.`, hint };
+}
+
+function setAside(file: string): readonly string[] {
+  if (!existsSync(file)) return [];
+  const aside = `${file}.until-${new Date(systemClock.now()).toISOString().replaceAll(":", "-")}`;
+  try {
+    renameSync(file, aside);
+    return [aside];
+  } catch (error) {
+    const hint = "If the keys are a Secret, put a new key there, and leave out --replace.";
+    throw new Error(`${file} can't be set aside: ${errorMessage(error)}. ${hint}`, { cause: error });
+  }
+}

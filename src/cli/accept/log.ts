@@ -1,0 +1,112 @@
+// Accepts a restore, or an audit log that does not match its checkpoints, and says what is lost by that.
+
+import { acceptLogFile, makeCheckpointer } from "../../app/audit-log.ts";
+import { detectedRestore } from "../../app/restores.ts";
+import { acceptValue, storedAuditChannel } from "../../app/stored-policy.ts";
+import { acceptanceLine, acceptanceValueFor } from "../../audit/acceptance.ts";
+import type { LogMismatch } from "../../audit/continuity.ts";
+import { acceptCommand } from "../../core/files/accept-command.ts";
+import { formatLost, formatRestore, restoreIn, type StoreRestore } from "../../core/records/store-restore.ts";
+import { readStoredSetting } from "../doctor/accepted.ts";
+import { keysToAccept } from "../doctor/keys.ts";
+import { policyDifferences } from "./settings.ts";
+import { compareStoredLog } from "./stored-log.ts";
+import { type AcceptContext, type Answer, notWaiting, take } from "./take.ts";
+
+export interface LogState {
+  /** The restore that waits. */
+  readonly restore: StoreRestore | null;
+  readonly mismatch: LogMismatch | null;
+  /** False while keys are missing. */
+  readonly isCompared: boolean;
+}
+
+export async function findLogState(context: AcceptContext): Promise<LogState> {
+  const stored = restoreIn(await readStoredSetting(context, "restored"));
+  const restore = stored?.acceptedAt === undefined ? stored : null;
+  if (context.bot !== null) return { restore, mismatch: context.bot.status.mismatch ?? null, isCompared: true };
+  if ((await keysToAccept(context)).length > 0) return { restore, mismatch: null, isCompared: false };
+  const { mismatch, head } = await compareStoredLog(context, { isRestoring: restore !== null });
+  const loss = mismatch?.loss;
+  if (loss === undefined) return { restore, mismatch, isCompared: true };
+  return { restore: { ...(restore ?? detectedRestore(loss, head, 0)), loss }, mismatch, isCompared: true };
+}
+
+const afterRestore = [
+  "Halts and freezes that were set since are lost too: set them again. --halt keeps all changes halted meanwhile.",
+  "Open requests need their approvals again, or have ended. Runs, schedules, sign-ins and delegations have ended.",
+  "The audit channel in Slack shows the lost entries. See docs/operate/accept.md, “After a restore”.",
+];
+
+const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+export function formatLogState({ restore, mismatch, isCompared }: LogState): string {
+  if (mismatch !== null && mismatch.kind !== "forked")
+    return `${capital(mismatch.why)}. Nobody can accept that: see docs/security/audit-log.md, “When it does not verify”.`;
+  const isSaid = restore?.isDetected === true && restore.loss?.why === mismatch?.why;
+  return [
+    ...(restore === null ? [] : [`${capital(formatRestore(restore))}.`, formatLost(restore)]),
+    ...(mismatch === null || isSaid ? [] : [`${capital(mismatch.why)}.`]),
+    ...(mismatch === null ? [] : ["Accepting the log sets its checkpoints aside, and signs it as it is."]),
+    ...(isCompared ? [] : ["The audit log can't be compared with its checkpoints yet."]),
+    ...(restore === null ? [] : afterRestore),
+  ].join("\n");
+}
+
+export async function acceptLog(context: AcceptContext, typed: string): Promise<Answer> {
+  const value = typed.toLowerCase();
+  const state = await findLogState(context);
+  const { restore, mismatch } = state;
+  const isNamed = mismatch !== null && acceptanceValueFor(mismatch.why) === value;
+  if (restore !== null && (restore.id === value || (isNamed && restore.isDetected === true)))
+    return acceptRestore(context, restore.id, { halts: false, keepsPolicy: false });
+  if (!isNamed) return notWaiting(`No audit log waits to be accepted as ${typed}.`);
+  const next = restore === null ? "" : ` The restore still waits: ${acceptCommand(`restore ${restore.id}`)}`;
+  return takeLog(context, state, { line: acceptanceLine(value), accepted: `Accepted the audit log as it is.${next}` });
+}
+
+export async function acceptRestore(
+  context: AcceptContext,
+  id: string,
+  { halts, keepsPolicy }: { readonly halts: boolean; readonly keepsPolicy: boolean },
+): Promise<Answer> {
+  const state = await findLogState(context);
+  const { restore } = state;
+  if (restore?.id !== id) return notWaiting(`No restore waits to be accepted as ${id}.`);
+  if (!state.isCompared) return notWaiting("Keys are missing, and must be dealt with first.");
+  // The policy may have been tightened after the backup, and only the file still knows.
+  const differences = keepsPolicy ? [] : await policyDifferences(context);
+  if (differences.length > 0)
+    return {
+      kind: "refused",
+      says: `The backup's settings are in force, and the configuration file differs: ${differences.join("; ")}.`,
+      hint: `If the file is right, first run: ${acceptCommand(`policy ${acceptValue(context.config.policy.digest)}`)}\nIf the backup is right: ${acceptCommand(`restore ${id} --keep-policy`)}`,
+    };
+  const next = halts
+    ? "All changes are halted. To continue, type in Slack: /ops unhalt because …"
+    : "Set the halts and freezes of that time again.";
+  const accepted = `Accepted the restore ${id}. ${formatLost(restore)} ${next}`;
+  return takeLog(context, state, { line: acceptanceLine(id, { halts }), accepted });
+}
+
+async function takeLog(
+  context: AcceptContext,
+  state: LogState,
+  { line, accepted }: { readonly line: string; readonly accepted: string },
+): Promise<Answer> {
+  if (state.mismatch !== null && state.mismatch.kind !== "forked") return notWaiting(formatLogState(state));
+  return take(context, {
+    file: acceptLogFile(context.config),
+    line,
+    accepted,
+    later: `The bot has not applied it yet, and looks again every minute. To check: ${acceptCommand("")}`,
+    async apply(opened, base) {
+      const checkpointer = makeCheckpointer(base, opened, await storedAuditChannel(opened.store, base.config));
+      await checkpointer.check();
+      // The second round signs the acceptance.
+      await checkpointer.close();
+      const why = checkpointer.unkept() ?? checkpointer.mismatch()?.why;
+      if (why !== undefined) throw new Error(`The audit log could not be accepted: ${why}`);
+    },
+  });
+}

@@ -1,0 +1,85 @@
+// Accepts the configuration file, or another cluster under a known name, without approval.
+
+import { rename } from "node:fs/promises";
+import { acceptAtStart } from "../../app/accept-at-start.ts";
+import { configDifferences } from "../../app/file-differs.ts";
+import { loadContext } from "../../app/load-context.ts";
+import { byAdmin } from "../../app/restores.ts";
+import {
+  acceptedOf,
+  acceptFile,
+  acceptLine,
+  acceptValue,
+  storedAuditChannel,
+  wholeSource,
+} from "../../app/stored-policy.ts";
+import { normalizeApprovedParts } from "../../config/approved-sections.ts";
+import { replacedBy } from "../../core/policy/replaced-cluster.ts";
+import { identitiesIn, type ReplacedCluster } from "../../core/records/cluster-identity.ts";
+import { acceptCluster } from "../../dispatch/execute/accept-cluster.ts";
+import { readStoredSetting } from "../doctor/accepted.ts";
+import { type AcceptContext, type Answer, notWaiting, take } from "./take.ts";
+
+const later = "It takes effect, and is recorded, when the bot starts again. Restart the bot.";
+
+/** Empty if the file matches the accepted settings, or none are accepted yet. */
+export async function policyDifferences(context: AcceptContext): Promise<readonly string[]> {
+  const { file, policySource } = context.config;
+  const stored = acceptedOf(
+    await readStoredSetting(context, "policy"),
+    await readStoredSetting(context, "adopted-settings"),
+  );
+  if (stored === null) return [];
+  return configDifferences(normalizeApprovedParts(wholeSource(stored, file)), normalizeApprovedParts(policySource));
+}
+
+export async function acceptPolicy(context: AcceptContext, typed: string): Promise<Answer> {
+  const { config } = context;
+  const { digest } = config.policy;
+  if (typed.toLowerCase().replace(/^sha256:/, "") !== acceptValue(digest))
+    return notWaiting(`${typed} is not the whole digest of the configuration file as it is now.`);
+  const differences = await policyDifferences(context);
+  if (differences.length === 0) return { kind: "done", says: "The file matches the accepted settings already." };
+  return take(context, {
+    file: acceptFile(config),
+    line: acceptLine(digest),
+    accepted: `Accepted the configuration file, without approval. It differed: ${differences.join("; ")}.`,
+    later,
+    async apply({ store }, { clock }) {
+      const auditChannel = await storedAuditChannel(store, config);
+      await acceptAtStart({ store, config, auditChannel, context: loadContext, now: () => clock.now() });
+    },
+  });
+}
+
+export async function replacedClusters(context: AcceptContext): Promise<readonly ReplacedCluster[]> {
+  const all = identitiesIn(await readStoredSetting(context, "cluster-identities"));
+  const names = context.config.clusters.map(({ name }) => name);
+  return names.flatMap((cluster) => {
+    const uid = all.get(cluster)?.other ?? "";
+    return uid === "" ? [] : [replacedBy(all, { cluster, uid }, names)];
+  });
+}
+
+/** `doctor` can name a uid that the bot has not seen yet, so any uid will do. */
+export async function acceptClusterUid(context: AcceptContext, cluster: string, typed: string): Promise<Answer> {
+  const { config } = context;
+  const uid = typed.toLowerCase();
+  const known = identitiesIn(await readStoredSetting(context, "cluster-identities")).get(cluster);
+  if (known === undefined) return notWaiting(`The bot knows no cluster ${cluster}.`);
+  if (known.uid === uid) return { kind: "done", says: `That is the accepted cluster ${cluster} already.` };
+  if (uid !== known.other && !/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(uid))
+    return notWaiting(`${typed} is not the uid of a namespace kube-system.`);
+  const file = acceptFile(config);
+  return take(context, {
+    file,
+    line: `accept cluster ${cluster} ${uid}`,
+    accepted: `Accepted the cluster with the uid ${uid} as ${cluster}, without approval.`,
+    later,
+    async apply({ store }) {
+      const channel = await storedAuditChannel(store, config);
+      await store.transact((tx) => acceptCluster(tx, { cluster, uid, by: `${byAdmin}, without approval` }, channel));
+      await rename(file, `${file}.done`);
+    },
+  });
+}

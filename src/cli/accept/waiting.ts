@@ -1,0 +1,55 @@
+// Finds everything that waits to be accepted, and prints it in the order in which to accept it.
+
+import { acceptValue } from "../../app/stored-policy.ts";
+import { acceptanceValueFor } from "../../audit/acceptance.ts";
+import { acceptCommand } from "../../core/files/accept-command.ts";
+import { costOfNewKeys } from "../../core/files/lost-keys.ts";
+import { formatReplaced } from "../../core/policy/replaced-cluster.ts";
+import { keysToAccept } from "../doctor/keys.ts";
+import { findLogState, formatLogState, type LogState } from "./log.ts";
+import { policyDifferences, replacedClusters } from "./settings.ts";
+import type { AcceptContext } from "./take.ts";
+
+interface Waiting {
+  readonly says: string;
+  /** What follows `countersign accept`; null if nobody can accept it. */
+  readonly words: string | null;
+}
+
+export async function findWaiting(context: AcceptContext): Promise<readonly Waiting[]> {
+  const keys = await keysToAccept(context);
+  const differences = await policyDifferences(context);
+  const ofKeys = {
+    says: `Missing, or not what the store was written with: ${keys.join(", ")}. Put back what you can; ${costOfNewKeys(keys)}.`,
+    words: `keys ${keys.join(" ")}`,
+  };
+  const ofPolicy = {
+    says: `The configuration file differs from the accepted settings: ${differences.join("; ")}.\nPeople can approve it in Slack: /ops policy apply because …`,
+    words: `policy ${acceptValue(context.config.policy.digest)}`,
+  };
+  return [
+    ...(keys.length === 0 ? [] : [ofKeys]),
+    ...(differences.length === 0 ? [] : [ofPolicy]),
+    ...(await replacedClusters(context)).map((one) => ({
+      says: formatReplaced(one),
+      words: `cluster ${one.cluster} ${one.answered}`,
+    })),
+    ...ofLog(await findLogState(context)),
+  ];
+}
+
+function ofLog(state: LogState): readonly Waiting[] {
+  const { restore, mismatch } = state;
+  const says = formatLogState(state);
+  if (mismatch !== null && mismatch.kind !== "forked") return [{ says, words: null }];
+  if (restore !== null) return [{ says, words: `restore ${restore.id}` }];
+  if (mismatch !== null) return [{ says, words: `log ${acceptanceValueFor(mismatch.why)}` }];
+  return state.isCompared ? [] : [{ says, words: null }];
+}
+
+export function formatWaiting(waiting: readonly Waiting[]): string {
+  if (waiting.length === 0) return "Nothing waits to be accepted.";
+  return waiting
+    .map(({ says, words }) => (words === null ? says : `${says}\nTo accept it:\n  ${acceptCommand(words)}`))
+    .join("\n\n");
+}

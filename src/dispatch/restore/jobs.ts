@@ -1,0 +1,33 @@
+// Holds back jobs while a restore waits to be accepted. A kind of job that is not listed here waits.
+
+import type { Clock } from "../../core/ports/clock.ts";
+import type { JobHandler, JobHandlers } from "../../core/ports/jobs.ts";
+import type { JobKind } from "../../core/ports/stored-jobs.ts";
+
+const goesOn: ReadonlySet<string> = new Set<JobKind>([
+  // They only take rights away, or keep a change from happening.
+  ...(["grant-end", "grant-warn", "stop-sync", "close-pull-request", "expire"] as const),
+  // They write only to Slack and the store.
+  ...(["remind", "look-over", "recount", "digest", "tell", "review", "freeze-over", "window", "report"] as const),
+  // A restore is likely to come with an incident.
+  ...(["incident", "check-alerts"] as const),
+  // It is refused like any change, and says so on the card.
+  "execute",
+]);
+
+const retryMs = 5_000;
+
+interface RestoreState {
+  needsReset(): boolean;
+  waiting(): object | null;
+}
+
+export function heldAfterRestore(handlers: JobHandlers, restores: RestoreState, clock: Clock): JobHandlers {
+  const held =
+    (kind: string, run: JobHandler): JobHandler =>
+    (job, signal) =>
+      restores.needsReset() || (restores.waiting() !== null && !goesOn.has(kind))
+        ? Promise.resolve({ againAt: clock.now() + retryMs })
+        : run(job, signal);
+  return Object.fromEntries(Object.entries(handlers).map(([kind, run]) => [kind, held(kind, run)])) as JobHandlers;
+}

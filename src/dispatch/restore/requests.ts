@@ -1,0 +1,54 @@
+// After a restore, leaves no request that can run by the backup's approvals, and none that could run a second time.
+
+import { endedByRestore, reopened } from "../../approvals/lifecycle/restored.ts";
+import { newNonce } from "../../core/ids.ts";
+import type { JobKind, Tx } from "../../core/ports/store.ts";
+import { awaitsFollowUp, openStates, type Request } from "../../core/records/request.ts";
+import { recordAutoUndo } from "../auto-undo/record.ts";
+import type { Deps } from "../deps.ts";
+import { isRepeatable } from "../request/same-change.ts";
+import { storeStep } from "../request/transition.ts";
+
+/** A limit that no store reaches. */
+export const everything = 2 ** 31 - 1;
+
+export async function resetRequests(deps: Deps, tx: Tx): Promise<void> {
+  const now = deps.clock.now();
+  for (const { id } of (await tx.requests.list({ states: openStates, limit: everything })).toReversed()) {
+    // The end of an undo has changed the request that it undoes.
+    const request = await tx.requests.get(id);
+    if (request === null) continue;
+    const nonce = newNonce(deps.random);
+    const next = mayAskAgain(request, now) ? reopened(request, { nonce, now }) : endedByRestore(request, now);
+    await storeStep(deps, tx, { before: request, next, now });
+  }
+  for await (const change of withJob(tx, "auto-undo")) {
+    const autoUndo = { state: "not-undone", says: "No undo any more: the bot's store was restored." } as const;
+    if (change.autoUndo?.state === "armed") await recordAutoUndo(deps, tx, change, { autoUndo, notifies: true });
+  }
+  for await (const first of withJob(tx, "follow-up")) {
+    const next = { ...first, revision: first.revision + 1, followUpAskedAt: now };
+    if (awaitsFollowUp(first)) await tx.requests.replace(next, first.revision);
+  }
+}
+
+/**
+ * Only where the bot can tell that it has not run since: its start is still to come, or it sets a state that the bot
+ * compares before it writes. Any other kind of change, also a future one, ends its request.
+ */
+export function mayAskAgain(request: Request, now: number): boolean {
+  const { plan, requirement, execution, under, undoes, isUnreadable, expiresAt } = request;
+  if (requirement === null || execution !== null || isUnreadable === true || now >= expiresAt) return false;
+  if (under !== undefined || undoes !== undefined) return false;
+  if ((plan.notBefore ?? 0) > now) return true;
+  // What ends by itself leaves no trace of having run.
+  if (plan.access !== undefined || plan.end !== undefined || isRepeatable(request)) return false;
+  return plan.changes.length > 0 && plan.changes.every(({ kind }) => kind === "object" || kind === "setting");
+}
+
+async function* withJob(tx: Tx, kind: JobKind): AsyncGenerator<Request> {
+  for (const job of await tx.jobs.standing({ kinds: [kind], by: Number.MAX_SAFE_INTEGER, limit: everything })) {
+    const request = await tx.requests.get(job.request);
+    if (request !== null) yield request;
+  }
+}

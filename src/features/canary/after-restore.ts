@@ -1,0 +1,28 @@
+// After a restore, leaves a canary alone that was at its last step. Any other goes back, since its request ends.
+
+import { fullName } from "../../core/kube/kube.ts";
+import type { Tx } from "../../core/ports/store.ts";
+import type { TemporaryChange } from "../../core/records/temporary-change.ts";
+import { appendAudit } from "../../dispatch/append-audit.ts";
+import { plainEvent } from "../../dispatch/audit-events.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { showCanary } from "./show.ts";
+
+const says =
+  "The bot's store was restored from a backup. The canary may have passed after that backup, so the bot leaves the weights as they are. Check them.";
+
+export async function leaveCanariesAfterRestore({ clock, channels }: Deps, tx: Tx): Promise<void> {
+  for (const temporary of (await tx.temporaryChanges.all()).filter(mayHavePassed)) {
+    const left = { ...temporary, outcome: { kind: "changed", at: clock.now(), says } } as const;
+    await tx.temporaryChanges.put(left);
+    const details = { object: fullName(left.object), says, isDrill: false };
+    await appendAudit(tx, { ...plainEvent("undo.ended", { actor: null, details }), request: left.id }, channels.audit);
+    await showCanary(tx, left);
+  }
+}
+
+/** The route then has the same weights, whether the canary has passed or was interrupted. */
+function mayHavePassed({ canary, course, ending, outcome }: TemporaryChange): boolean {
+  if (canary === undefined || ending !== null || outcome !== null) return false;
+  return (course?.step ?? 0) + (course?.next ? 1 : 0) >= canary.steps.length - 1;
+}
