@@ -102,6 +102,8 @@ test("Guarantee (kubernetes): init writes no RBAC that would take the rights of 
   for (const flags of [pod, machine])
     assert.match((await init(flags)).err, /Another bot, system:serviceaccount:team-a:countersign, .*--installation/);
   assert.deepEqual(readdirSync(directory), []);
+  const sameAccount = await init([...pod, "--namespace", "team-a", "--issuer", "stops-the-run"]);
+  assert.match(sameAccount.out, /this account has a bot's roles already/);
   const { code, out, err } = await init([...pod, "--installation", "team-b"]);
   assert.equal(code, 0, out + err);
   assert.match(out, /install --create-namespace -n countersign-team-b /);
@@ -146,16 +148,21 @@ test("Guarantee (secrets): a plugin that init runs gets the admin's shell, but n
   const own = { DATABASE_URL: "postgres://bot:hunter2@db/bot", COPY: `Bearer ${slackTokens.SLACK_BOT_TOKEN}` };
   const { code, out, err } = await init([...pod, "--context", "oci"], { ...slackTokens, ...shell, ...own });
   assert.equal(code, 0, out + err);
-  writeFileSync(path("countersign.env"), `${read("countersign.env")}GRAFANA=of-the-file-only\n`);
+  writeFileSync(
+    path("countersign.env"),
+    `${read("countersign.env")}GRAFANA=of-the-file-only\nNODE_EXTRA_CA_CERTS=/etc/ssl/ours.pem\n`,
+  );
   const prometheus = 'prometheus: [{ url: "https://127.0.0.1:1", tokenEnv: METRICS }]\n';
   writeFileSync(path("countersign.yaml"), read("countersign.yaml") + prometheus);
   const later = await init(["--add", "tokens"], {
     ...shell,
     METRICS: "of-the-configuration",
+    AWS_CA_BUNDLE: "/etc/ssl/ours.pem",
     AGAIN: "of-the-configuration",
   });
   assert.deepEqual(contextsIn(later.out), ["oci", "oci"]);
   assert.match(seen(), /^EDITOR=vi$/m);
+  assert.match(seen(), /^AWS_CA_BUNDLE=/m, "a path in the file is no secret");
   assert.doesNotMatch(seen(), /SLACK_|xoxb-|xapp-|hunter2|of-the-/);
 });
 

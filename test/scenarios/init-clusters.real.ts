@@ -199,8 +199,9 @@ test("init with two clusters behind one address", async (t) => {
 
   await t.test("in a terminal a plugin may ask for a code, and init asks for a namespace and a name", async (t) => {
     const { cwd } = folder();
-    const flags = `${inPod} --context east-by-code --environment production --with none --approvals-channel approvals --audit-channel countersign-audit`;
+    const flags = `${inPod} --context east-by-code --environment production --with none --approvals-channel approvals`;
     const terminal = startTerminal(t, `${init} ${flags}`, { cwd, env: { ...env, SITE_LOGIN: east.tokenOf("admin") } });
+    await terminal.answer("Where does the bot post its audit log?", keys.enter);
     await terminal.answer("Your code:", "1234", keys.enter);
     await terminal.answer("In which namespace will the bot run?", "third", keys.enter);
     await terminal.answer("keep its roles apart?", "team-c", keys.enter);

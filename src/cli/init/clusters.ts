@@ -62,7 +62,7 @@ export async function addCluster(run: Run, approvals: Approvals | undefined): Pr
   config.add(["clusters"], { name, environment, ...access, ...(impersonation !== undefined && { impersonation }) });
   if (Object.keys(access).length > 1) config.unfold(["clusters", others.length]);
   remember(run, picked, { name, bot });
-  await avoidOtherBots(run);
+  await avoidOtherBots(run, name);
 
   const tools = await askTools(questions, survey, isHome);
   for (const tool of tools) if (tool.urls !== undefined) await addSystem(questions, draft, { tool, name, isHome });

@@ -2,7 +2,7 @@
 import { isJsonObject, type Json } from "../../core/json/json.ts";
 import { ownVariables } from "../../core/secrets/own-secret-places.ts";
 import { isOwnVariable } from "../../core/secrets/own-variables.ts";
-import { isSecretName } from "../../core/secrets/secret-names.ts";
+import { isHarmless, isSecretName } from "../../core/secrets/secret-names.ts";
 import { envFileBeside, readEnvFile } from "../env-file.ts";
 import { type Draft, rotatedVariables } from "./draft.ts";
 import { isHarmlessName } from "./exec-key.ts";
@@ -16,7 +16,9 @@ export interface Shell {
 export function shellWithoutSecrets({ config }: Draft, env: NodeJS.ProcessEnv): Shell {
   const inFile = readEnvFile(envFileBeside(config.file));
   const forPlugins = variablesIn(config.json, (key) => key === "passEnv");
-  const ofFile = [...inFile.keys()].filter((name) => isSecretName(name) || !isHarmlessName(name));
+  const ofFile = [...inFile].flatMap(([name, value]) =>
+    isSecretName(name) || !(isHarmlessName(name) || isHarmless(value)) ? name : [],
+  );
   const own = ownVariables(null, (name) => env[name]);
   const names = new Set([
     ...rotatedVariables,

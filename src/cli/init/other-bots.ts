@@ -1,6 +1,6 @@
 // Keeps a further bot of a cluster away from the first one's namespace and from the names of its roles.
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
-import { botNamespaceOf, installationPattern, objectNameOf, watchesUserOf } from "../../core/kube/installation.ts";
+import { botNamespaceOf, checkInstallation, objectNameOf, watchesUserOf } from "../../core/kube/installation.ts";
 import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
 import type { BotAccount } from "../../kubernetes/rbac.ts";
 import { UsageError } from "../args.ts";
@@ -27,10 +27,7 @@ export async function askInstallation({ questions, draft }: Run, why = ""): Prom
   const installation = await questions.text({
     flag: "installation",
     message: `${why}Under which name does this bot keep its roles apart? Such as team-b`,
-    check: (answer) =>
-      new RegExp(installationPattern).test(answer)
-        ? null
-        : "Begin with a letter, and use at most 30 lower-case letters, digits and dashes.",
+    check: checkInstallation,
   });
   draft.config.set(["installation"], installation);
   const watches = draft.config.find(["accounts"], "watches");
@@ -38,7 +35,7 @@ export async function askInstallation({ questions, draft }: Run, why = ""): Prom
 }
 
 /** Applying RBAC replaces the roles and bindings of the same names, so another bot would lose its rights. */
-export async function avoidOtherBots(run: Run): Promise<void> {
+export async function avoidOtherBots(run: Run, added: string): Promise<void> {
   const { questions, draft } = run;
   for (let taken = checkNamesFree(draft); taken !== null; taken = checkNamesFree(draft)) {
     if (!draft.config.isNew)
@@ -49,6 +46,11 @@ export async function avoidOtherBots(run: Run): Promise<void> {
       throw new UsageError(`${taken} For a further bot, add --installation with a new name.`);
     await askInstallation(run, `${taken}\n`);
   }
+  const survey = draft.knownClusters.get(added)?.admin?.survey;
+  if (survey !== undefined && bindingIn(draft, survey) !== undefined)
+    questions.warn(
+      `In ${added}, this account has a bot's roles already, and the new RBAC replaces them. If another bot uses them, give this one an account of its own, and --installation NAME.`,
+    );
 }
 
 function checkNamesFree(draft: Draft): string | null {
@@ -62,11 +64,13 @@ function checkNamesFree(draft: Draft): string | null {
 }
 
 /** The user name of whoever else is bound to the role that this bot would get, or null. */
-export function otherBotIn(draft: Draft, { clusterRoleBindings }: Survey, bot: BotAccount): string | null {
-  const name = objectNameOf(installationOf(draft));
-  const binding = clusterRoleBindings?.find((one) => textAt(one, "metadata", "name") === name);
-  const users = listAt(binding, "subjects").map(userNameOf);
+export function otherBotIn(draft: Draft, survey: Survey, bot: BotAccount): string | null {
+  const users = listAt(bindingIn(draft, survey), "subjects").map(userNameOf);
   return users.find((user) => user !== userNameOf({ ...bot })) ?? null;
+}
+
+function bindingIn(draft: Draft, { clusterRoleBindings }: Survey): Json | undefined {
+  return clusterRoleBindings?.find((one) => textAt(one, "metadata", "name") === objectNameOf(installationOf(draft)));
 }
 
 function userNameOf(subject: Json): string {
