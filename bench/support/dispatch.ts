@@ -109,6 +109,7 @@ export async function openBenchDispatch(
       offered: async () => ({ digest: config.policy.digest, source: config.policySource, rules: 1 }),
       isSame: () => false,
       replacedClusters: async () => [],
+      clusterChanges: async () => [],
     },
     settingChanged: async () => undefined,
     verbs,

@@ -60,14 +60,18 @@ export class AcceptedClusters {
     this.#known = identitiesIn(await this.#keeping.store.settings.get(setting));
   }
 
-  /** Returns null if the cluster that answered is the accepted one. Throws if the store is unavailable. */
-  async check(answered: AnsweredCluster): Promise<Refusal | null> {
+  /**
+   * Returns null if the cluster that answered is the accepted one. `beforeUse` has finished before this process first
+   * says so. Throws if the store is unavailable.
+   */
+  async check(answered: AnsweredCluster, beforeUse: () => Promise<void>): Promise<Refusal | null> {
     const { cluster, uid } = answered;
     if (this.#known.get(cluster)?.uid === uid && this.#confirmed.get(cluster) === uid) return null;
     this.#confirmed.delete(cluster);
     const replaced = await this.#keeping.store.transact((tx) => this.#compare(tx, answered));
     await this.refresh();
     if (replaced !== null) return replacedRefusal(replaced);
+    await beforeUse();
     this.#confirmed.set(cluster, uid);
     return null;
   }

@@ -11,6 +11,7 @@ import { namingExpiredGroups } from "../dispatch/decide/expired-groups.ts";
 import { withDelegations } from "../dispatch/decide/with-delegations.ts";
 import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
 import { firstOf } from "../dispatch/hooks.ts";
+import { followRenames, previewClusterChanges } from "../dispatch/renames/follow.ts";
 import { delegationThings, effectThings, freezeThings, haltThings } from "../dispatch/request/temporary.ts";
 import { peopleWithOnCall } from "../identity/on-call/on-call-people.ts";
 import { type OpenClusters, openClusters } from "../integrations/kubernetes/clusters.ts";
@@ -62,11 +63,10 @@ export async function openDispatch(
     searchPath: process.env.PATH,
     keptChanges: changesFileStore(config.dataDirectory),
     ownSecrets: ownSecretsOf(config, lookupOf(base.secrets)),
-    checkIdentity: (answered) => acceptedClusters.check(answered),
+    checkIdentity: (answered) => acceptedClusters.check(answered, () => followRenames(dispatch.handling.deps)),
   });
   closing.add(() => clusters.close());
   await acceptedClusters.start(clusters.addresses());
-  clusters.start();
   const freezesNow = freezesInStore(record.store, clock);
   const { onCall, accessTargets, systems } = following;
   const rules = (): Policy => inForce().policy;
@@ -119,9 +119,12 @@ export async function openDispatch(
       policyFile: {
         ...policy.file,
         replacedClusters: () => clusters.identify().then(() => acceptedClusters.replaced()),
+        clusterChanges: ({ source }, replaced) => previewClusterChanges(dispatch.handling.deps, source, replaced),
       },
       settingChanged: async (setting) => {
         if (setting === "policy") await accepted();
+        // A restart does it otherwise, when this process has the new names.
+        if (setting === "policy" && policy.restartRefusal() === null) await followRenames(dispatch.handling.deps);
         if (isHalt(setting)) await operations.checkAgain();
       },
       audit: auditView({ store: record.store, checkpointStore: record.checkpointStore, verifier: record.signer }),
@@ -139,5 +142,7 @@ export async function openDispatch(
         (await findCredentials(text)).map((found) => `${found.kind} in line ${found.line}`),
     },
   );
+  await followRenames(dispatch.handling.deps);
+  clusters.start();
   return { dispatch, clusters };
 }

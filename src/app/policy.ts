@@ -36,7 +36,7 @@ export interface AcceptedPolicy {
    * Old and new values of these can't apply at the same time.
    */
   restartRefusal(): Refusal | null;
-  readonly file: Omit<PolicyFile, "replacedClusters">;
+  readonly file: Omit<PolicyFile, "replacedClusters" | "clusterChanges">;
   /** Reads what is stored again, after a request changed it. */
   refresh(): Promise<void>;
   /** Stores the file's settings as accepted, if `accept-policy` names them and this process can open them. */

@@ -32,6 +32,7 @@ import { checkChanges } from "./doctor/changes.ts";
 import { checkChannels } from "./doctor/channels.ts";
 import { checkCheckpoints } from "./doctor/checkpoints.ts";
 import { checkClocks } from "./doctor/clocks.ts";
+import { checkClusterChanges } from "./doctor/cluster-changes.ts";
 import { checkClusterIdentities } from "./doctor/cluster-identities.ts";
 import { checkClusters } from "./doctor/clusters.ts";
 import { checkDatabase } from "./doctor/database.ts";
@@ -189,6 +190,7 @@ const checks: readonly (readonly [what: string, check: Check, ...parts: DoctorPa
   ["approval service", checkCallers, "systems"],
   ["clusters", checkClusters, "clusters"],
   ["identities of clusters", checkClusterIdentities, "clusters", "store"],
+  ["changes of clusters", checkClusterChanges, "store"],
   ["rights", checkRights, "clusters"],
   ["ends of grants", checkGrantEnds, "clusters"],
   ["addresses for people", checkPublicServers, "clusters"],
@@ -214,6 +216,7 @@ const checks: readonly (readonly [what: string, check: Check, ...parts: DoctorPa
  */
 const checksOfFile: ReadonlySet<Check> = new Set([
   checkChannels,
+  checkClusterChanges,
   checkPlan,
   checkGroups,
   checkDeadEnds,

@@ -19,6 +19,7 @@ import type { Tx } from "../core/ports/store.ts";
 import type { JobKind } from "../core/ports/stored-jobs.ts";
 import type { TemporaryThing } from "../core/records/access.ts";
 import type { AuditRecord } from "../core/records/audit.ts";
+import type { Rename } from "../core/records/known-clusters.ts";
 import type { EffectChange, Goal, PlannedSetting } from "../core/records/plan.ts";
 import type { RunbookChange } from "../core/records/planned-runbook.ts";
 import type { Request } from "../core/records/request.ts";
@@ -103,6 +104,8 @@ export interface Feature {
   /** Asked when all goals are reached. A refusal leaves the request unconfirmed; a function runs in the transaction that ends it. */
   readonly confirm?: (deps: Deps, request: Request) => Promise<Refusal | InTransition | null>;
   readonly temporaryChanges?: TemporaryChangeHooks;
+  /** Required of a feature that stores a cluster's name in something that lasts. */
+  readonly clusterRecords?: ClusterRecordHooks;
 
   /** Can replace the answer of a read. */
   readonly afterRead?: (deps: Deps, read: ResolvedCommand, answer: Message | Refusal) => Promise<Message | Refusal>;
@@ -190,4 +193,18 @@ interface TemporaryChangeHooks {
   readonly notify?: (deps: Deps, tx: Tx, temporary: TemporaryChange, notice: Message) => Promise<boolean>;
   /** Runs after each poll. Returns true while the feature still needs the record. */
   readonly afterPoll?: (deps: Deps, temporary: TemporaryChange) => Promise<boolean>;
+}
+
+export interface ClusterRecord {
+  /** As a card names it: `grant r-4k7m2qx`, `2 watches`. */
+  readonly what: string;
+  /** When its cluster is renamed. `clean-up`: it follows, and the bot must still remove or undo something there. */
+  readonly fate: "follows" | "clean-up" | "ends";
+}
+
+export interface ClusterRecordHooks {
+  readonly list: (deps: Deps, cluster: string) => Promise<readonly ClusterRecord[]>;
+  readonly rename?: (deps: Deps, tx: Tx, rename: Rename) => Done;
+  /** The transaction of `rename` has been committed. */
+  readonly afterRename?: (deps: Deps) => void;
 }

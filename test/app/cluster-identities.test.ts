@@ -24,7 +24,7 @@ async function startOn(store: Store, ...names: readonly string[]) {
   const accepted = new AcceptedClusters({ config, store, auditChannel: "C1" });
   await accepted.start(new Map(names.map((name) => [name, address])));
   const answer = async (cluster: string, uid: string) =>
-    (await accepted.check({ cluster, uid, address }))?.message ?? "ok";
+    (await accepted.check({ cluster, uid, address }, async () => undefined))?.message ?? "ok";
   return { accepted, answer };
 }
 

@@ -1,7 +1,7 @@
 // Tests with knip that no file, export or dependency is unused, and that every imported package is declared.
 //
 // knip.json lists as entries what is started by its file name: threads, tests, benchmarks, `npm run say` and one generator.
-// It ignores the font, which is found by its path, kustomize, and two programs of the operating system.
+// It ignores the font, which is found by its path, kustomize, ffmpeg, and two programs of the operating system.
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";

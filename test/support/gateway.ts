@@ -27,8 +27,8 @@ export async function startGateway(t: Teardown, file: string, first: { readonly 
   const token = `token-of-${DEMO_BOT}`;
   writeKubeconfig(file, kubeconfig({ name: "production", url, user: DEMO_BOT, token, ca: undefined }));
   return {
-    leadTo(cluster: { readonly url: string }): void {
-      target = cluster.url;
+    leadTo(cluster: { readonly url: string } | null): void {
+      target = cluster?.url;
     },
   };
 }

@@ -68,6 +68,25 @@ export const botEvents = {
       details: { ...sampleCluster, says: "It was denied." },
     }),
   },
+  "cluster.changed": {
+    details: {
+      cluster: text("The cluster's name before the change."),
+      kind: oneOf(["renamed", "removed", "environment", "second-name", "replaced"], "What changed."),
+      name: textOrNull("The name after the change; null for a removed cluster."),
+      freezes: texts("The freezes that end for it, or may."),
+      says,
+    },
+    required: ["cluster", "kind"],
+    success: byBot({
+      code: "cluster.changed",
+      details: { cluster: "trial", kind: "renamed", name: "staging", says: "Cluster trial is now called staging." },
+    }),
+    failure: byBot({
+      code: "cluster.changed",
+      outcome: "failed",
+      details: { cluster: "trial", kind: "renamed", says: "The store does not answer." },
+    }),
+  },
   "cluster.replaced": {
     details: {
       cluster: text("The cluster's name."),

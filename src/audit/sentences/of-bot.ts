@@ -54,6 +54,10 @@ export const botSentences = {
     ],
     not: "a cluster was not accepted",
   },
+  "cluster.changed": {
+    did: ({ details }) => [`the clusters changed: ${textAt(details, "says").replace(/\.$/, "")}`],
+    not: "a change of the clusters was not followed",
+  },
   "cluster.replaced": {
     did: ({ details }) => [
       `a cluster that is not accepted answers as ${textAt(details, "cluster")}, with the uid ${textAt(details, "uid")}; it takes no change until that is approved`,

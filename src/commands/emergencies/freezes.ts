@@ -31,7 +31,11 @@ export const freezes = defineRead({
         { kind: "text", icon: "ok", text: [`Nothing is frozen${where}, and no freeze is planned.`] },
       ]);
     const rows = all.map((freeze) => ({ freeze, parts: lines(freeze) }));
-    const [now, next] = [rows.filter(({ freeze }) => freeze.inForce), rows.filter(({ freeze }) => !freeze.inForce)];
+    const {
+      now = [],
+      next = [],
+      nowhere = [],
+    } = Object.groupBy(rows, ({ freeze }) => (freeze.hasNoCluster ? "nowhere" : freeze.inForce ? "now" : "next"));
     return message(`${now.length} active, ${next.length} planned`, [
       now.length === 0
         ? { kind: "heading", icon: "ok", text: `Nothing is frozen now${where}` }
@@ -39,10 +43,14 @@ export const freezes = defineRead({
       ...now.flatMap(({ parts }) => parts),
       ...(next.length === 0 ? [] : [{ kind: "heading", icon: "info", text: "Next" } as const]),
       ...next.flatMap(({ parts }) => parts),
-      ...(now.some(({ freeze }) => freeze.by !== null) ? [howToEnd] : []),
+      ...(nowhere.length === 0 ? [] : [withoutCluster]),
+      ...nowhere.flatMap(({ parts }) => parts),
+      ...([...now, ...nowhere].some(({ freeze }) => freeze.by !== null) ? [howToEnd] : []),
     ]);
   },
 });
+
+const withoutCluster: Part = { kind: "heading", icon: "warn", text: "Not in force: no configured cluster matches" };
 
 const howToEnd: Part = {
   kind: "small",

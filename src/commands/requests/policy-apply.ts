@@ -2,10 +2,10 @@
 
 import { draft } from "../../changes/drafts/change.ts";
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
-import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
+import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { differingSections, startupSettingsOf } from "../../core/policy/policy-sections.ts";
 import { formatReplaced } from "../../core/policy/replaced-cluster.ts";
-import type { PolicyFile, PolicyInForce, PolicyText } from "../../core/ports/policy-file.ts";
+import type { ClusterChangeText, PolicyFile, PolicyInForce, PolicyText } from "../../core/ports/policy-file.ts";
 import type { ReplacedCluster } from "../../core/records/cluster-identity.ts";
 import type { Change, SettingChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -18,6 +18,9 @@ interface Facts {
   readonly inForce: PolicyInForce;
   readonly offered: PolicyText;
   readonly replaced: readonly ReplacedCluster[];
+  readonly clusterChanges: readonly ClusterChangeText[];
+  /** The freezes that approvers are told may end. */
+  readonly endingFreezes: readonly string[];
   /** The approved change, if an earlier version planned it and it still means the same. */
   readonly unchanged: SettingChange | null;
 }
@@ -39,8 +42,11 @@ export const policyApply = defineChange({
     const refusal = isRenamed ? await checkNoGrants(grants) : null;
     if (refusal !== null) return refusal;
     const replaced = await policyFile.replacedClusters();
-    const unchanged = replaced.length === 0 ? earlierChange(policyFile, offered, approved) : null;
-    return { inForce: policyFile.inForce(), offered, replaced, unchanged };
+    const clusterChanges = await policyFile.clusterChanges(offered, replaced);
+    const endingFreezes = endingFreezesOf(clusterChanges, approved);
+    const isPlain = replaced.length === 0 && endingFreezes.length === 0;
+    const unchanged = isPlain ? earlierChange(policyFile, offered, approved) : null;
+    return { inForce: policyFile.inForce(), offered, replaced, clusterChanges, endingFreezes, unchanged };
   },
   decide: (facts: Facts) => {
     const { inForce, offered, replaced } = facts;
@@ -84,7 +90,14 @@ function earlierChange(file: PolicyFile, offered: PolicyText, [change]: readonly
   return isFromSame && file.isSame(mapAt(change.after, "source"), offered) ? change : null;
 }
 
-function changeOf({ inForce, offered, replaced }: Facts): SettingChange {
+/** They are part of the digest: a freeze that was set after the card needs new votes. One that is over needs none. */
+function endingFreezesOf(changes: readonly ClusterChangeText[], [change]: readonly Change[]): readonly string[] {
+  const now = [...new Set(changes.flatMap(({ freezes }) => freezes))].sort();
+  const approved = change?.kind === "setting" ? listAt(change.after, "endingFreezes").map(String) : [];
+  return now.every((name) => approved.includes(name)) ? approved : now;
+}
+
+function changeOf({ inForce, offered, replaced, endingFreezes }: Facts): SettingChange {
   const uids = (which: "accepted" | "answered"): JsonObject =>
     replaced.length === 0 ? {} : { clusterUids: Object.fromEntries(replaced.map((one) => [one.cluster, one[which]])) };
   const stored = inForce.earlier === undefined ? {} : { stored: digestOf(inForce.earlier) };
@@ -92,7 +105,12 @@ function changeOf({ inForce, offered, replaced }: Facts): SettingChange {
     kind: "setting",
     setting: "policy",
     before: { digest: inForce.digest, source: inForce.source, ...stored, ...uids("accepted") },
-    after: { digest: offered.digest, source: offered.source, ...uids("answered") },
+    after: {
+      digest: offered.digest,
+      source: offered.source,
+      ...uids("answered"),
+      ...(endingFreezes.length > 0 && { endingFreezes }),
+    },
   };
 }
 
@@ -103,8 +121,12 @@ function titleOf({ inForce, offered, replaced }: Facts): string {
   return offered.digest === inForce.digest ? `Accept ${clusters}` : `${policy}, and accept ${clusters}`;
 }
 
-function risksOf({ inForce, offered, replaced }: Facts): readonly string[] {
-  const ofClusters = replaced.map((one) => `${formatReplaced(one)} The rules for ${one.cluster} then hold for it.`);
+function risksOf({ inForce, offered, replaced, clusterChanges }: Facts): readonly string[] {
+  // A card shows three risks of a kind, so these are two at most.
+  const ofClusters = [
+    replaced.map((one) => `${formatReplaced(one)} The rules for ${one.cluster} then hold for it.`),
+    clusterChanges.map(({ says }) => says),
+  ].flatMap((sentences) => (sentences.length === 0 ? [] : [sentences.join(" ")]));
   if (offered.digest === inForce.digest) return ofClusters;
   const sections = differingSections(inForce.source, offered.source);
   return [

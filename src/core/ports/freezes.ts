@@ -35,6 +35,8 @@ export interface FreezeTimes {
   /** null for one of the configuration. */
   readonly by: { readonly userId: string; readonly name: string } | null;
   readonly inForce: boolean;
+  /** No configured cluster has its name or environment any more, so it stops nothing. */
+  readonly hasNoCluster?: true;
   /** When it begins next; null while it is in force. */
   readonly begins: number | null;
   /** When it ends: now, or after that beginning. */

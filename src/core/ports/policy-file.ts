@@ -19,6 +19,12 @@ export interface PolicyInForce extends PolicyText {
   readonly earlier?: JsonObject;
 }
 
+export interface ClusterChangeText {
+  readonly says: string;
+  /** The freezes that end for the cluster, or may. */
+  readonly freezes: readonly string[];
+}
+
 export interface PolicyFile {
   inForce(): PolicyInForce;
   /**
@@ -30,4 +36,6 @@ export interface PolicyFile {
   isSame(source: JsonObject, policy: PolicyText): boolean;
   /** Asks each cluster who it is, and returns the names under which another one than the accepted has answered. */
   replacedClusters(): Promise<readonly ReplacedCluster[]>;
+  /** What each cluster would keep and lose if this policy and these clusters were accepted. */
+  clusterChanges(policy: PolicyText, replaced: readonly ReplacedCluster[]): Promise<readonly ClusterChangeText[]>;
 }

@@ -218,6 +218,7 @@ export type SettingName =
   | "adopted-settings"
   | "channel-ids"
   | "cluster-identities"
+  | "known-clusters"
   | "signing-key-id"
   | "pruning-reached"
   | "log-tree"

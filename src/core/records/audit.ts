@@ -16,6 +16,7 @@ export const auditCodes = {
   "policy.offered":
     "The configuration file holds another policy than the one in force; it rules once it is countersigned.",
   "cluster.accepted": "A cluster's name is bound to the cluster with this uid.",
+  "cluster.changed": "A cluster was renamed, removed or moved to another environment: what it keeps, and what ends.",
   "cluster.replaced": "Another cluster answers under an accepted name. It takes no change until that is approved.",
   "read.batch": "Reads that were answered or refused since the last such record.",
   "deployment.rejected": "The bot rejects a waiting deployment that was not approved.",

@@ -1,6 +1,8 @@
 // Types, parsing and formatting of the freezes that people set from chat.
 // They are stored as one setting. Each has a name and an end.
+
 import { at, type Json, numberAt, textAt } from "../json/json.ts";
+import type { KnownCluster, Rename } from "./known-clusters.ts";
 
 /** The scope of a freeze. An empty list matches everything, and `*` in a name matches any text. */
 export interface FreezeScope {
@@ -32,6 +34,8 @@ export interface StoredFreeze {
 export interface FreezesSnapshot {
   readonly freezes: readonly StoredFreeze[];
   readonly asOf: number;
+  /** What their cluster names mean. Absent where there is no freeze. */
+  readonly clusters?: readonly KnownCluster[];
 }
 
 /** A view that is older than this denies changes. */
@@ -71,6 +75,10 @@ function readOne(value: Json): StoredFreeze | null {
     ...freeze,
     window: { scope: { environments, clusters, namespaces }, channelId: textAt(window, "channelId") },
   };
+}
+
+export function renamedScope<S extends WindowScope>(scope: S, rename: Rename): S {
+  return { ...scope, clusters: [...new Set(scope.clusters.map(rename))] };
 }
 
 export const formatWindowScope = (place: WindowScope): string => formatFreezeScope({ ...place, kinds: [], verbs: [] });

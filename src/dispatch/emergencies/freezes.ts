@@ -7,27 +7,34 @@ import type { Clock } from "../../core/ports/clock.ts";
 import type { CalendarWindow, Freezes, FreezesNow } from "../../core/ports/freezes.ts";
 import type { Job, Store } from "../../core/ports/store.ts";
 import { readStoredFreezes } from "../../core/records/freezes.ts";
-import { type Refusal, refuse } from "../../core/refusal.ts";
+import { knownClustersIn } from "../../core/records/known-clusters.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import { freezesAtTarget } from "../decide/freezes-at-target.ts";
 import type { Deps } from "../deps.ts";
 import { entryOf, withEntry } from "../execute/setting-entry.ts";
-import { freezesKnown, freezesOrRefusal } from "./read-freezes.ts";
+import { freezesKnown, snapshotOrRefusal } from "./read-freezes.ts";
 
 /** Reads the store on each call, so every process sees a new freeze with its next question. */
 export function freezesInStore(store: Pick<Store, "settings">, clock: Pick<Clock, "now">): FreezesNow {
-  return async () => {
-    const asOf = clock.now();
+  const read = async () => {
     const freezes = readStoredFreezes(await store.settings.get("freezes"));
     if (freezes === null) throw new Error("the stored freezes are not a list of freezes");
-    return { freezes, asOf };
+    return freezes;
+  };
+  return async () => {
+    const asOf = clock.now();
+    if ((await read()).length === 0) return { freezes: [], asOf };
+    // A rename changes both at once. Read in this order, a freeze never has a name that the clusters have dropped.
+    const clusters = knownClustersIn(await store.settings.get("known-clusters"));
+    return { freezes: await read(), asOf, clusters };
   };
 }
 
 export function freezesPort(deps: Deps): Freezes {
   return {
-    set: () => freezesOrRefusal(deps),
+    set: () => snapshotOrRefusal(deps).then((seen) => (isRefusal(seen) ? seen : seen.freezes)),
     calendar: (name, now) => windowOfCalendar(deps.policy().calendars ?? [], name, now),
     overview: (now) => freezesKnown(deps, now),
     overviewOf: (now, there) => freezesAtTarget(deps, now, there),

@@ -1,4 +1,5 @@
 // Reads the freezes that people have set, and refuses when they can't be read.
+
 import { freezeScheduleOf, hasTimeConditions } from "../../approvals/freezes/freeze-schedule.ts";
 import { upcomingWindows, zoneOf } from "../../approvals/freezes/freeze-times.ts";
 import { asFreeze } from "../../approvals/freezes/manual-freezes.ts";
@@ -12,13 +13,23 @@ import {
   freezesMaxAgeMs,
   type StoredFreeze,
 } from "../../core/records/freezes.ts";
+import { selectsNoCluster, withSuccessors } from "../../core/records/known-clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 
 type View = Pick<Deps, "freezesNow" | "clock" | "log">;
 
-/** Fail closed: without a fresh view nothing is changed, and the refusal says so. */
+/** The freezes as they hold, which is more than is stored while a renamed cluster has not answered. */
 export async function freezesOrRefusal(deps: View): Promise<readonly StoredFreeze[] | Refusal> {
+  const seen = await snapshotOrRefusal(deps);
+  return isRefusal(seen) ? seen : asTheyHold(seen);
+}
+
+const asTheyHold = ({ freezes, clusters = [] }: FreezesSnapshot): readonly StoredFreeze[] =>
+  freezes.map((freeze) => ({ ...freeze, scope: withSuccessors(freeze.scope, clusters) }));
+
+/** Fail closed: without a fresh view nothing is changed, and the refusal says so. */
+export async function snapshotOrRefusal(deps: View): Promise<FreezesSnapshot | Refusal> {
   let seen: FreezesSnapshot;
   try {
     seen = await deps.freezesNow();
@@ -27,7 +38,7 @@ export async function freezesOrRefusal(deps: View): Promise<readonly StoredFreez
     return unknown("The bot can't read the list of freezes");
   }
   const ageMs = deps.clock.now() - seen.asOf;
-  if (ageMs <= freezesMaxAgeMs) return seen.freezes;
+  if (ageMs <= freezesMaxAgeMs) return seen;
   return unknown(`The bot last read the list of freezes ${Math.round(ageMs / 1_000)} s ago`);
 }
 
@@ -44,14 +55,18 @@ export async function freezesKnown(
   deps: View & Pick<Deps, "policy">,
   now: number,
 ): Promise<readonly FreezeTimes[] | Refusal> {
-  const set = await freezesOrRefusal(deps);
-  if (isRefusal(set)) return set;
+  const seen = await snapshotOrRefusal(deps);
+  if (isRefusal(seen)) return seen;
   const configured = deps.policy().freezes.map((freeze) => timesOfConfigured(freeze, now));
-  const persons = set.map((freeze): FreezeTimes => {
+  const persons = asTheyHold(seen).map((freeze): FreezeTimes => {
     const { name, reason, by } = freeze;
-    return { name, reason, by, scope: formatFrozenScope(freeze), ...allTimesOf(asFreeze(freeze), now) };
+    const times = { name, reason, by, scope: formatFrozenScope(freeze), ...allTimesOf(asFreeze(freeze), now) };
+    const hasNoCluster = freeze.until > now && selectsNoCluster(freeze.scope, seen.clusters ?? []);
+    return hasNoCluster ? { ...times, inForce: false, begins: null, hasNoCluster } : times;
   });
-  return [...configured, ...persons].filter((one) => one.inForce || one.begins !== null).sort(soonest);
+  return [...configured, ...persons]
+    .filter((one) => one.inForce || one.begins !== null || one.hasNoCluster)
+    .sort(soonest);
 }
 
 function timesOfConfigured(freeze: Freeze, now: number): FreezeTimes {

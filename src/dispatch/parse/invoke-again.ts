@@ -73,6 +73,7 @@ async function exactObject(clusters: Clusters, text: string): Promise<ObjectRef 
   const parts = readTarget(text, () => true);
   if (isRefusal(parts)) return parts;
   const cluster = parts.cluster === null ? null : clusters.get(parts.cluster);
+  if (cluster === null && parts.cluster !== null) return notConfigured(parts.cluster);
   if (cluster === null || parts.kind === null || parts.name === null) return gone(text);
   const kind = await cluster.kindOf(parts.kind);
   if (isRefusal(kind)) return kind;
@@ -90,4 +91,9 @@ async function exactObject(clusters: Clusters, text: string): Promise<ObjectRef 
 
 function gone(text: string): Refusal {
   return refuse("no-such-target", `${text} no longer exists.`, "What runs now: `/ops status`");
+}
+
+function notConfigured(cluster: string): Refusal {
+  const hint = "If it was renamed, request the change again. Clusters: `/ops status`";
+  return refuse("no-such-target", `The cluster ${cluster} is no longer configured.`, hint);
 }

@@ -85,7 +85,7 @@ async function frozenOrToCome(deps: TemporaryView): Promise<readonly FreezeTimes
 export async function freezeThings(deps: TemporaryView): Promise<readonly TemporaryThing[]> {
   const all = await frozenOrToCome(deps);
   return all
-    .filter(({ inForce, by }) => inForce || by !== null)
+    .filter(({ inForce, by, hasNoCluster }) => inForce || (by !== null && hasNoCluster !== true))
     .map(({ name, reason, scope, begins, ends }) => ({
       id: name,
       what: `Freeze of ${scope}: ${reason}`,

@@ -52,8 +52,9 @@ export function recordOutcome(deps: Deps, temporary: TemporaryChange, kind: Temp
   });
 }
 
-/** A canary was stopped, or another replica moved it on, after it was read. The next look decides. */
+/** After it was read, its cluster was renamed, a canary was stopped, or another replica moved it on. The next look decides. */
 function isOvertaken(seen: TemporaryChange, now: TemporaryChange): boolean {
+  if (seen.object.cluster !== now.object.cluster) return true;
   const place = ({ ending, course }: TemporaryChange): string => JSON.stringify([ending, course?.step, course?.next]);
   return now.canary !== undefined && place(seen) !== place(now);
 }

@@ -2,7 +2,7 @@
 import type { Feature } from "../../dispatch/feature.ts";
 import { advanceAccessReview } from "./job.ts";
 import { accessReviewsPort } from "./port.ts";
-import { beginAccessReview, endAccessReview, storedAccessReview } from "./stored.ts";
+import { accessReviewRecords, beginAccessReview, endAccessReview, storedAccessReview } from "./stored.ts";
 
 export const accessReviewsFeature: Feature = {
   name: "access-reviews",
@@ -16,6 +16,7 @@ export const accessReviewsFeature: Feature = {
     const review = await storedAccessReview(tx);
     if (review !== null && review.state !== "over") await endAccessReview(deps, tx, review, null);
   },
+  clusterRecords: accessReviewRecords,
   async onSetting(deps, tx, request, { setting, after }) {
     if (setting === "access-review") await beginAccessReview(deps, tx, request, after);
   },

@@ -17,6 +17,7 @@ import { redactJson } from "../../core/secrets/secrets.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import { plainEvent } from "../../dispatch/audit-events.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import type { ClusterRecordHooks } from "../../dispatch/feature.ts";
 import type { AccessReviewAnswer } from "./model/port.ts";
 import { accessReviewMessage, formatAccessReviewSummary } from "./render.ts";
 
@@ -43,6 +44,24 @@ export async function beginAccessReview({ clock }: Deps, tx: Tx, request: Reques
   });
   await tx.jobs.put({ id: `campaign:${terms.id}`, kind: "campaign", request: request.id, dueAt: from });
 }
+
+/** A review follows a renamed cluster, so that a revocation reaches the binding that was reviewed. */
+export const accessReviewRecords: ClusterRecordHooks = {
+  async list({ store }, cluster) {
+    const review = await storedAccessReview(store);
+    if (review === null || review.state === "over" || (review.cluster ?? cluster) !== cluster) return [];
+    return [{ what: `its part of access review ${review.id}`, fate: "follows" }];
+  },
+  async rename(_deps, tx, rename) {
+    const review = await storedAccessReview(tx);
+    if (review === null || review.state === "over") return;
+    const items = review.items.map(({ access, ...item }): AccessReviewItem => {
+      if (access.kind === "grant") return { ...item, access };
+      return { ...item, access: { ...access, object: { ...access.object, cluster: rename(access.object.cluster) } } };
+    });
+    await put(tx, { ...review, items, ...(review.cluster !== undefined && { cluster: rename(review.cluster) }) });
+  },
+};
 
 export const withItem = (review: AccessReview, item: AccessReviewItem): AccessReview => ({
   ...review,

@@ -7,6 +7,7 @@ import { expiresAfterAnnotation, type Grant, type HeldMembership } from "../../c
 import { isRefusal } from "../../core/refusal.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import type { Deps } from "../../dispatch/deps.ts";
+import { clusterOfGrant } from "./cluster-records.ts";
 import { endJob, endRetryDelayMs, nextWarning, warningDue } from "./model/grant-jobs.ts";
 import { notifyGrantHolder } from "./notify.ts";
 import { isOutlived } from "./overlap.ts";
@@ -43,8 +44,14 @@ async function finishEnding(deps: Deps, grant: Grant): Promise<boolean> {
     deps.log.warn("a grant has not ended yet", { grant: grant.id, says: removal.says });
     return false;
   }
+  if (await wasRenamed(deps, grant)) return false;
   const ended = await changeGrant(deps, grant.id, { kind: "gone", says: removal.says });
   return !isRefusal(ended) || ended.code === "grant-over";
+}
+
+/** Its old name may mean another cluster now, where it is missing for no reason. */
+async function wasRenamed({ store }: Deps, grant: Grant): Promise<boolean> {
+  return clusterOfGrant((await store.grants.get(grant.id)) ?? grant) !== clusterOfGrant(grant);
 }
 
 /** Only an approved extension that is written and not yet verified delays the end, and only while it runs. */
@@ -95,8 +102,8 @@ async function isRemoved(deps: Deps, grant: Grant): Promise<boolean> {
   const cluster = binding === undefined ? null : deps.clusters.get(binding.cluster);
   if (binding === undefined || cluster === null) return false;
   const live = await cluster.read(binding);
-  if (isRefusal(live)) return false;
-  return live === null || !isOfGrant(live, grant, binding);
+  if (isRefusal(live) || (live !== null && isOfGrant(live, grant, binding))) return false;
+  return !isRefusal(await cluster.identity("fresh")) && !(await wasRenamed(deps, grant));
 }
 
 async function hasLeft(deps: Deps, { target, member, role }: HeldMembership): Promise<boolean> {

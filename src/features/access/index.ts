@@ -5,6 +5,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { noSuchSystem } from "../../dispatch/plan/prepare.ts";
 import { resetGrantsAfterRestore } from "./after-restore.ts";
+import { grantRecords } from "./cluster-records.ts";
 import { endGrant, restoreGrantJobs, watchGrant } from "./expiry-jobs.ts";
 import { makeTokenFirst } from "./make-token.ts";
 import { membershipEffect } from "./membership.ts";
@@ -32,6 +33,7 @@ export const accessFeature: Feature = {
   },
   start: restoreGrantJobs,
   onRestore: resetGrantsAfterRestore,
+  clusterRecords: grantRecords,
   onTransition: syncGrantWithRequest,
   beforeChange: makeTokenFirst,
   effect(deps, id, change) {

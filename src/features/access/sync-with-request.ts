@@ -29,7 +29,9 @@ export async function syncGrantWithRequest(deps: Deps, tx: Tx, request: Request)
     await tx.grantTokens.erase(request.id);
   if (access.kind !== "grant") return;
   const known = await tx.grants.get(request.id);
-  if (request.state === "approved" || request.state === "executing") await plan(tx, request, known);
+  // Once a step has begun, the plan stays as it is, and the row may have followed a renamed cluster.
+  const isBegun = known !== null && request.state === "executing" && (request.execution?.steps.length ?? 0) > 0;
+  if ((request.state === "approved" || request.state === "executing") && !isBegun) await plan(tx, request, known);
   if (known === null || known.state !== "planned" || !isOver(request) || request.state === "done") return;
   const written = request.execution?.steps.some((step) => step.state !== "not-started") ?? false;
   await changeGrantIn(

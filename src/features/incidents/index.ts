@@ -9,6 +9,7 @@ import { alertRoute } from "./alert-webhook.ts";
 import { handleChannelEvent } from "./channel-events.ts";
 import { checkAlerts, startAlertChecks } from "./check-alerts.ts";
 import { leaveClosedChannel } from "./closed-channel.ts";
+import { incidentRecords } from "./cluster-records.ts";
 import { announceDelivery } from "./deliveries.ts";
 import { advanceDrill, endDrillFaultIfNeeded } from "./drills/lifecycle.ts";
 import { drillsPort } from "./drills/port.ts";
@@ -52,6 +53,7 @@ export const incidentsFeature: Feature = {
   },
   start: startAlertChecks,
   onRestore: unconfirmSeveritiesAfterRestore,
+  clusterRecords: incidentRecords,
   async onRecorded(deps, tx, request, records) {
     await noteRequestInIncident(deps, tx, request, records);
     await bindToIncident(deps, tx, request);

@@ -5,6 +5,7 @@ import { isOver } from "../../core/records/request.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { advanceRun } from "./advance.ts";
 import { endRunsAfterRestore } from "./after-restore.ts";
+import { runbookRecords } from "./cluster-records.ts";
 import { stopRun } from "./control.ts";
 import { checkRequestGate } from "./gate.ts";
 import { stepVerbs } from "./model/step-verbs.ts";
@@ -58,4 +59,5 @@ export const runbooksFeature: Feature = {
   changes: { procedure: startRunbook },
   goals: { procedure: ({ deps }, _goal, { request, signal }) => watchRunbook(deps, request, signal) },
   temporary: ({ store }) => scheduleThings(store),
+  clusterRecords: runbookRecords,
 };

@@ -1,9 +1,10 @@
 // Stores an upgrade window from its approval until its report. Its freeze alone decides what is frozen.
 
-import type { Json } from "../../core/json/json.ts";
+import { type Json, listAt } from "../../core/json/json.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
-import { readStoredFreezes, type WindowScope } from "../../core/records/freezes.ts";
+import { readStoredFreezes, renamedScope, type WindowScope } from "../../core/records/freezes.ts";
+import type { Rename } from "../../core/records/known-clusters.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { entryOf, withEntry } from "../../dispatch/execute/setting-entry.ts";
@@ -35,6 +36,14 @@ export async function storeWindow({ settings }: Tx, name: string, window: Upgrad
     "upgrade-windows",
     withEntry(await settings.get("upgrade-windows"), name, window as unknown as Json),
   );
+}
+
+export async function renameWindows(tx: Tx, rename: Rename): Promise<void> {
+  for (const window of listAt(await tx.settings.get("upgrade-windows")) as unknown as readonly UpgradeWindow[]) {
+    const running = window.before?.running.map((one) => ({ ...one, cluster: rename(one.cluster) })) ?? [];
+    const before = window.before && { ...window.before, running };
+    await storeWindow(tx, window.name, { ...window, place: renamedScope(window.place, rename), before });
+  }
 }
 
 /** Runs in the transaction that sets or ends a freeze. */

@@ -1,7 +1,9 @@
 // The feature for watches: a channel hears of problems, releases, failed jobs, alerts and outside changes.
+
 import type { Feature } from "../../dispatch/feature.ts";
 import { leadWatches } from "./loop/leader.ts";
 import { mutesPort } from "./notices/mute.ts";
+import { watchRecords } from "./subscriptions/cluster-records.ts";
 import { watchesPort } from "./subscriptions/port.ts";
 import { stopInChannel } from "./subscriptions/stop.ts";
 import { watchesRoute } from "./topics/alerts/webhook.ts";
@@ -13,6 +15,7 @@ export const watchesFeature: Feature = {
     ({ deps }) =>
     (person) => ({ watches: watchesPort(deps, person), mutes: mutesPort(deps, person) }),
   run: leadWatches,
+  clusterRecords: watchRecords,
   serve: (context) => ({ routes: [watchesRoute(context)] }),
   onUndelivered: stopInChannel,
   onConfig: async ({ store }) => wakeupOf(store).wake(),

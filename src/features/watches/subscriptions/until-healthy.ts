@@ -1,4 +1,5 @@
 // `watch … until healthy`: tells one person once, if they may still read it then.
+
 import { bold, type Message, time } from "../../../core/messages/message.ts";
 import { notice } from "../../../core/messages/notice.ts";
 import { type Person, refOf } from "../../../core/person.ts";
@@ -11,6 +12,7 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import { mayRead } from "../../../dispatch/names/may-read.ts";
 import { formatScope, targetOf } from "../model/format.ts";
 import type { LoopDeps } from "../topic.ts";
+import { awaitsCluster } from "./cluster-records.ts";
 import { cachedHealth, type Health, readHealth } from "./health.ts";
 import { checkLimits } from "./limits.ts";
 import { checkMayWatch, isUnanswered, placeOf } from "./rights.ts";
@@ -109,6 +111,7 @@ export class HealthWaits {
   async #look(watch: Watch): Promise<void> {
     const { handling, transact, signal } = this.#loop;
     const { deps } = handling;
+    if (deps.clock.now() < (watch.expiresAt ?? 0) && (await awaitsCluster(deps, watch))) return;
     const person = await deps.people.person(watch.channelId);
     const health = isRefusal(person) ? person : await healthFor(deps, person, watch);
     const isOver = isRefusal(health) ? !isUnanswered(health) : this.#isSteady(keyOf(watch), health);

@@ -1,9 +1,11 @@
 // Checks whether a stored watch still holds: its channel, its account and its creator.
+
 import type { Watch } from "../../../core/records/watch.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { formatScope } from "../model/format.ts";
 import { accountNamed, accountOfChannel } from "./account.ts";
+import { awaitsCluster } from "./cluster-records.ts";
 import { checkAccount, checkCreator, checkMayWatch, isUnanswered, mustHideRollouts } from "./rights.ts";
 import { closedChannel, type Stop } from "./stop.ts";
 
@@ -25,7 +27,7 @@ export async function judgeWatch(deps: Deps, watch: Watch, isFresh: boolean): Pr
   const name = createdBy ? await accountOfChannel(deps, watch.channelId, watch.account) : (watch.account ?? "");
   if (isRefusal(name)) return verdictOf(name);
   const account = accountNamed(deps, name);
-  if (account === null) return unknown;
+  if (account === null || (await awaitsCluster(deps, watch))) return unknown;
   if (deps.clusters.get(scope.cluster) === null)
     return stops("rights", `The cluster ${scope.cluster} is no longer configured.`);
   // A topic that the account can't read shows nothing, and takes nothing from the others.

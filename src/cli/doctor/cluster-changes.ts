@@ -1,0 +1,52 @@
+// Reports what a renamed or removed cluster keeps and loses, also where no card has said it.
+import { identitiesIn } from "../../core/records/cluster-identity.ts";
+import { formatFrozenScope, readStoredFreezes, type StoredFreeze } from "../../core/records/freezes.ts";
+import {
+  configuredClusters,
+  type KnownCluster,
+  knownClustersIn,
+  selectsNoCluster,
+} from "../../core/records/known-clusters.ts";
+import { dayMs } from "../../core/time/duration.ts";
+import { systemClock } from "../../core/time/system-clock.ts";
+import { compareClusters } from "../../dispatch/renames/compare.ts";
+import { describeChange } from "../../dispatch/renames/describe.ts";
+import { readStoredSetting } from "./accepted.ts";
+import { type Check, type Finding, ok, warn } from "./finding.ts";
+
+const page = "docs/operate/rename-a-cluster.md";
+
+export const checkClusterChanges: Check = async (context) => {
+  const now = systemClock.now();
+  const known = knownClustersIn(await readStoredSetting(context, "known-clusters"));
+  const stored = readStoredFreezes(await readStoredSetting(context, "freezes")) ?? [];
+  const freezes = stored.filter(({ until }) => until > now);
+  const source = context.config.file;
+  const inFile = configuredClusters(source, identitiesIn(await readStoredSetting(context, "cluster-identities")));
+  const coming = compareClusters(known, inFile).flatMap((change) => {
+    const description = describeChange(change, { freezes, records: [], source });
+    if (description === null) return [];
+    const fix = `The card of \`/ops policy apply\` and the audit log also name its grants, watches and requests. See ${page}`;
+    return [warn(`cluster ${change.from.name}`, `Once the bot runs with this file: ${description.says}`, fix)];
+  });
+  return [
+    ...coming,
+    ...known.flatMap((cluster) => lastChange(cluster, now)),
+    ...freezes.filter(({ scope }) => selectsNoCluster(scope, known)).map(withoutCluster),
+  ];
+};
+
+function lastChange({ name, change }: KnownCluster, now: number): readonly Finding[] {
+  if (change === undefined || now - change.at > dayMs) return [];
+  const what = `cluster ${name}`;
+  const fix = `Set again what you still need. This warning ends a day after the change. See ${page}`;
+  return [change.level === "ok" ? ok(what, change.says) : warn(what, change.says, fix)];
+}
+
+function withoutCluster(freeze: StoredFreeze): Finding {
+  return warn(
+    `freeze ${freeze.name}`,
+    `It is not in force: no configured cluster matches ${formatFrozenScope(freeze)}.`,
+    `Freeze again what you meant, and remove it: \`/ops unfreeze ${freeze.name} because …\``,
+  );
+}

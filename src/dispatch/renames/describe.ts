@@ -1,0 +1,133 @@
+// Says what follows a changed cluster and what ends, in the same words for the card, the audit log and `doctor`.
+
+import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
+import type { ClusterChangeText } from "../../core/ports/policy-file.ts";
+import type { StoredFreeze } from "../../core/records/freezes.ts";
+import { type ClusterSelector, type KnownCluster, selects } from "../../core/records/known-clusters.ts";
+import type { ClusterRecord } from "../feature.ts";
+import type { ClusterChange } from "./compare.ts";
+
+export interface Affected {
+  /** All that have not ended, wherever they hold. */
+  readonly freezes: readonly StoredFreeze[];
+  /** What else is stored under the cluster's old name. */
+  readonly records: readonly ClusterRecord[];
+  /** The policy's source after the change. */
+  readonly source: Json;
+}
+
+export interface Description extends ClusterChangeText {
+  /** Something ends, or may. */
+  readonly hasLoss: boolean;
+}
+
+/** Returns null where the change affects nothing and its diff says it all. */
+export function describeChange(change: ClusterChange, affected: Affected): Description | null {
+  const held = affected.freezes.filter(({ scope }) => selects(scope, change.from));
+  const { opening, follows = [], losses } = partsOf(change, { ...affected, freezes: held });
+  const lost = losses.flat();
+  if (lost.length === 0 && change.kind !== "renamed" && change.kind !== "removed") return null;
+  const ending =
+    change.kind === "removed" ? held.filter(isLocal) : held.filter((one) => !keeps(change, one, change.to));
+  return {
+    says: [opening, ...follows, ...lost].join(" "),
+    freezes: ending.map(({ name }) => name),
+    hasLoss: lost.length > 0,
+  };
+}
+
+interface Parts {
+  readonly opening: string;
+  readonly follows?: readonly string[];
+  readonly losses: readonly (readonly string[])[];
+}
+
+function partsOf(change: ClusterChange, affected: Affected): Parts {
+  const { name, environment } = change.from;
+  const of = (fate: ClusterRecord["fate"]) =>
+    affected.records.filter((one) => one.fate === fate).map(({ what }) => what);
+  const named = affected.freezes.filter(({ scope }) => scope.clusters.includes(name)).map(freezeText);
+  const following = [...named, ...of("clean-up"), ...of("follows")];
+  const askAgain = list("Approved for the old name, and so ending", of("ends"));
+  const byHand = list("The bot can't clean up there", of("clean-up"));
+  const lostAs = (to: KnownCluster, lead: string) => list(lead, noLongerHolding(change, affected, to));
+  switch (change.kind) {
+    case "renamed":
+      return {
+        opening: `Cluster ${name} is now called ${change.to.name}.`,
+        follows: list("It keeps", following),
+        losses: [lostAs(change.to, "No longer in force for it"), askAgain],
+      };
+    case "environment":
+      return {
+        opening: `Cluster ${name} moves from the environment ${environment} to ${change.to.environment}.`,
+        losses: [lostAs(change.to, "No longer in force for it")],
+      };
+    case "second-name":
+      return {
+        opening: `Cluster ${name} is also called ${change.to.name}.`,
+        losses: [lostAs(change.to, `Not in force for ${change.to.name}`)],
+      };
+    case "replaced":
+      return {
+        opening: `The name ${name} leaves the cluster with the uid ${change.from.uid}.`,
+        losses: [byHand, list("Staying with the name", [...named, ...of("follows")]), askAgain],
+      };
+    case "removed": {
+      const { candidates } = change;
+      const opening = `Cluster ${name} is no longer configured.`;
+      const ending = [...affected.freezes.filter(isLocal).map(freezeText), ...of("follows")];
+      if (candidates.length === 0) return { opening, losses: [list("Ending for it", ending), byHand, askAgain] };
+      const names = candidates.map((one) => one.name).join(" or ");
+      const otherwise = `Otherwise they end${byHand.length === 0 ? "" : ", and the bot can't clean up there"}.`;
+      return {
+        opening,
+        follows: list(`If it answers as ${names}, it keeps`, following),
+        losses: [
+          following.length === 0 ? [] : [otherwise],
+          ...candidates.map((to) => lostAs(to, `No longer in force for it as ${to.name}`)),
+          askAgain,
+        ],
+      };
+    }
+    default:
+      return change satisfies never;
+  }
+}
+
+const isLocal = ({ scope }: StoredFreeze): boolean => scope.clusters.length + scope.environments.length > 0;
+const freezeText = ({ name, window }: StoredFreeze): string => `${window ? "upgrade window" : "freeze"} ${name}`;
+
+/** Whether the freeze still holds for the cluster once it is `to`. */
+function keeps({ kind, from }: ClusterChange, freeze: StoredFreeze, to: KnownCluster): boolean {
+  if (kind === "replaced") return !isLocal(freeze);
+  const moves = kind !== "second-name" && freeze.scope.clusters.includes(from.name);
+  return selects(freeze.scope, moves ? { ...to, name: from.name } : to);
+}
+
+/** The configuration can't name an unknown cluster, but a pattern or an environment can stop matching. */
+function noLongerHolding(change: ClusterChange, { freezes, source }: Affected, to: KnownCluster): readonly string[] {
+  const ofPolicy = (section: string, what: string) =>
+    listAt(source, "policy", section)
+      .filter((one) => selects(selectorOf(one), change.from) && !selects(selectorOf(one), to))
+      .map((one) => `${what} ${textAt(one, "name")}`);
+  return [
+    ...freezes.filter((one) => !keeps(change, one, to)).map(freezeText),
+    ...ofPolicy("freezes", "the policy's freeze"),
+    ...ofPolicy("rules", "rule"),
+  ];
+}
+
+function selectorOf(entry: Json): ClusterSelector {
+  const names = (key: string) => [at(entry, "when", key) ?? []].flat().map(String);
+  return { clusters: names("clusters"), environments: names("environments") };
+}
+
+/** Freezes come first in each list, and are always named. */
+const maxShown = 10;
+
+function list(lead: string, items: readonly string[]): readonly string[] {
+  const count = Math.max(maxShown, items.findLastIndex((one) => /freeze |window /.test(one)) + 1);
+  const more = items.length > count ? ` and ${items.length - count} more` : "";
+  return items.length === 0 ? [] : [`${lead}: ${items.slice(0, count).join(", ")}${more}.`];
+}

@@ -1,0 +1,106 @@
+// Moves what is stored under a cluster's name to its new name, and records what follows and what ends.
+// It compares stored state, so it does not matter how the change was accepted, or where a process died.
+import { asClusterName } from "../../core/ids.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
+import { type Json, mapAt } from "../../core/json/json.ts";
+import type { Store } from "../../core/ports/store.ts";
+import { identitiesIn, type ReplacedCluster } from "../../core/records/cluster-identity.ts";
+import { readStoredFreezes } from "../../core/records/freezes.ts";
+import { configuredClusters, type KnownCluster, knownClustersIn } from "../../core/records/known-clusters.ts";
+import { appendAudit } from "../append-audit.ts";
+import { plainEvent } from "../audit-events.ts";
+import type { Deps } from "../deps.ts";
+import { type ClusterChange, compareClusters } from "./compare.ts";
+import { type Description, describeChange } from "./describe.ts";
+import { recordsOf, renameRecords } from "./records.ts";
+
+type Described = ClusterChange & Description;
+
+/** Goes by the stored policy, so that a replica which has not restarted yet moves nothing back. */
+async function readState({ settings }: Pick<Store, "settings">) {
+  const identities = identitiesIn(await settings.get("cluster-identities"));
+  const source = mapAt(await settings.get("policy"), "source");
+  const known = knownClustersIn(await settings.get("known-clusters"));
+  const accepted = configuredClusters(source, identities);
+  const freezes = readStoredFreezes(await settings.get("freezes")) ?? [];
+  // An earlier version stored no list, and its first start on this one may bring a new name.
+  const earlier = new Set([...identities.keys(), ...freezes.flatMap(({ scope }) => scope.clusters)]);
+  const removed = [...earlier]
+    .filter((name) => !accepted.some((one) => one.name === name))
+    .map((name): KnownCluster => ({ name, environment: "", uid: identities.get(name)?.uid ?? "" }));
+  return { identities, source, freezes, known, accepted, before: known.length > 0 ? known : [...accepted, ...removed] };
+}
+
+type State = Awaited<ReturnType<typeof readState>>;
+
+/** Call it at the start, and before a cluster is used under a name that was just accepted. Idempotent. */
+export async function followRenames(deps: Deps): Promise<void> {
+  const state = await readState(deps.store);
+  const changes = compareClusters(state.before, state.accepted);
+  const described = await describeAll(deps, changes, state);
+  const next = nextKnown(state, described, deps.clock.now());
+  if (state.accepted.length === 0 || canonicalJson(next) === canonicalJson(state.known)) return;
+  const names = new Map(changes.flatMap((one) => (one.kind === "renamed" ? [[one.from.name, one.to.name]] : [])));
+  const keyOf = ({ known, accepted, freezes }: State) => JSON.stringify([known, accepted, freezes]);
+  const isStored = await deps.store.transact(async (tx) => {
+    if (keyOf(await readState(tx)) !== keyOf(state)) return false;
+    for (const one of described) await appendAudit(tx, eventOf(one), deps.channels.audit);
+    if (names.size > 0) await renameRecords(deps, tx, (name) => asClusterName(names.get(name) ?? name));
+    await tx.settings.set("known-clusters", next);
+    return true;
+  });
+  if (!isStored) return followRenames(deps);
+  for (const { from, says } of described) deps.log.warn("a cluster has changed", { cluster: from.name, says });
+  if (names.size > 0) for (const feature of deps.features) feature.clusterRecords?.afterRename?.(deps);
+  if (described.length > 0) deps.nudge();
+}
+
+/** What `policy apply` would bring about with this source, and with these clusters accepted. */
+export async function previewClusterChanges(
+  deps: Deps,
+  source: Json,
+  replaced: readonly ReplacedCluster[],
+): Promise<readonly Description[]> {
+  const state = await readState(deps.store);
+  const after = configuredClusters(source, state.identities).map((one) => ({
+    ...one,
+    uid: replaced.find(({ cluster }) => cluster === one.name)?.answered ?? one.uid,
+  }));
+  return describeAll(deps, compareClusters(state.before, after), { ...state, source });
+}
+
+async function describeAll(
+  deps: Deps,
+  changes: readonly ClusterChange[],
+  state: Pick<State, "freezes"> & { readonly source: Json },
+): Promise<readonly Described[]> {
+  const freezes = state.freezes.filter(({ until }) => until > deps.clock.now());
+  const described: Described[] = [];
+  for (const change of changes) {
+    const records = await recordsOf(deps, change.from.name);
+    const description = describeChange(change, { freezes, records, source: state.source });
+    if (description !== null) described.push({ ...change, ...description });
+  }
+  return described;
+}
+
+/** A removed cluster stays in the list until it answers under some name. */
+function nextKnown({ before, accepted }: State, described: readonly Described[], at: number): readonly KnownCluster[] {
+  const isRenamed = (name: string) => described.some(({ kind, from }) => kind === "renamed" && from.name === name);
+  const removed = before
+    .filter(({ name }) => !accepted.some((one) => one.name === name) && !isRenamed(name))
+    .map((one): KnownCluster => ({ ...one, isRemoved: true }));
+  return [...accepted, ...removed].map((cluster) => {
+    const news = described.filter((one) => (one.kind === "removed" ? one.from : one.to).name === cluster.name);
+    const level = news.some(({ hasLoss }) => hasLoss) ? "warn" : "ok";
+    const earlier = before.find(({ name, isRemoved }) => name === cluster.name && isRemoved === cluster.isRemoved);
+    if (news.length > 0) return { ...cluster, change: { at, level, says: news.map(({ says }) => says).join(" ") } };
+    return earlier?.change === undefined ? cluster : { ...cluster, change: earlier.change };
+  });
+}
+
+function eventOf(change: Described) {
+  const { kind, from, says, freezes } = change;
+  const name = change.kind === "removed" ? null : change.to.name;
+  return plainEvent("cluster.changed", { actor: null, details: { cluster: from.name, kind, name, freezes, says } });
+}

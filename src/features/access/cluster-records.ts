@@ -1,0 +1,38 @@
+// Keeps grants with their cluster when it is renamed, so that each is still removed on time.
+import type { GrantReads } from "../../core/ports/store.ts";
+import type { Grant } from "../../core/records/access.ts";
+import type { Rename } from "../../core/records/known-clusters.ts";
+import type { ClusterRecordHooks } from "../../dispatch/feature.ts";
+import { whereText } from "./model/grant-draft.ts";
+
+/** undefined for a membership in another system. */
+export const clusterOfGrant = ({ objects }: Grant): string | undefined => objects.at(-1)?.cluster;
+
+const openGrants = (grants: GrantReads) => grants.list({ states: ["planned", "active", "ending"], limit: 10_000 });
+
+export const grantRecords: ClusterRecordHooks = {
+  list: async ({ store }, cluster) =>
+    (await openGrants(store.grants))
+      .filter((grant) => grant.state !== "planned" && clusterOfGrant(grant) === cluster)
+      .map(({ id }) => ({ what: `grant ${id}`, fate: "clean-up" })),
+  async rename(_deps, tx, rename) {
+    for (const grant of await openGrants(tx.grants)) {
+      const moved = renamed(grant, rename);
+      if (moved !== null && !(await tx.grants.replace(moved, grant.revision)))
+        throw new Error(`grant ${grant.id} changed within its own transaction`);
+    }
+  },
+};
+
+function renamed(grant: Grant, rename: Rename): Grant | null {
+  const binding = grant.objects.at(-1);
+  if (binding === undefined || rename(binding.cluster) === binding.cluster) return null;
+  const cluster = rename(binding.cluster);
+  return {
+    ...grant,
+    revision: grant.revision + 1,
+    where: whereText(cluster, binding.namespace),
+    objects: grant.objects.map((object) => ({ ...object, cluster })),
+    probe: grant.probe && { ...grant.probe, cluster },
+  };
+}

@@ -1,0 +1,35 @@
+// Keeps the watches that people began with their cluster when it is renamed. The configuration decides about the others.
+import { isOrMayBeConfigured, knownClustersIn } from "../../../core/records/known-clusters.ts";
+import type { Watch } from "../../../core/records/watch.ts";
+import { counted } from "../../../core/text/plural.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import type { ClusterRecordHooks } from "../../../dispatch/feature.ts";
+import { putWatch, removeWatch, watchesChanged, watchId } from "./stored.ts";
+
+const isTyped = ({ source }: Watch): boolean => source === "command";
+
+export const watchRecords: ClusterRecordHooks = {
+  async list({ store }, cluster) {
+    const { length } = (await store.watches.all()).filter((one) => isTyped(one) && one.scope.cluster === cluster);
+    return length === 0 ? [] : [{ what: counted(length, "watch"), fate: "follows" }];
+  },
+  async rename(deps, tx, rename) {
+    const moving = (await tx.watches.all()).filter(
+      (one) => isTyped(one) && rename(one.scope.cluster) !== one.scope.cluster,
+    );
+    // All of them go first: where two names swap, one's new id can be another's old one.
+    for (const watch of moving)
+      await removeWatch(deps, tx, watch, { actor: null, says: "It goes on under its cluster's new name." });
+    for (const watch of moving) {
+      const scope = { ...watch.scope, cluster: rename(watch.scope.cluster) };
+      await putWatch(deps, tx, { ...watch, id: watchId("command", watch.channelId, scope), scope }, null);
+    }
+  },
+  afterRename: watchesChanged,
+};
+
+/** Whether this process lacks the watch's cluster, which may still turn up under this name or another. */
+export async function awaitsCluster({ store, clusters }: Deps, { scope }: Watch): Promise<boolean> {
+  if (clusters.get(scope.cluster) !== null) return false;
+  return isOrMayBeConfigured(knownClustersIn(await store.settings.get("known-clusters")), scope.cluster);
+}
