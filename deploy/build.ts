@@ -9,7 +9,7 @@ import { type BuildInfo, buildInfoName } from "../src/app/version.ts";
 import { bundle, workers } from "./bundle.ts";
 import { noticesOf } from "./notices.ts";
 import { sbomOf } from "./sbom.ts";
-import { lastBuilt } from "./up-to-date.ts";
+import { lastBuilt, markAs } from "./up-to-date.ts";
 
 const repository = fileURLToPath(new URL("..", import.meta.url));
 
@@ -21,6 +21,8 @@ const declaring = "--declaration --emitDeclarationOnly --noCheck --module nodene
 export async function build(dist: string, commit = commitIn(repository)): Promise<void> {
   if (commit !== null && !isCommit(commit))
     throw new Error(`“${commit}” is not a whole commit id. Give what this prints: countersign version --commit`);
+  const isPacked = dist === join(repository, "dist");
+  if (isPacked) markAs("unbuilt", repository);
   rmSync(dist, { recursive: true, force: true });
   const compiler = join(repository, "node_modules", ".bin", "tsc");
   execFileSync(compiler, ["-p", join(repository, "tsconfig.build.json"), "--noEmit"], { stdio: "inherit" });
@@ -35,6 +37,7 @@ export async function build(dist: string, commit = commitIn(repository)): Promis
     filter: (path) => !path.endsWith(".d.ts") && !path.endsWith(".md"),
   });
   writeFileSync(join(dist, buildInfoName), `${JSON.stringify({ commit } satisfies BuildInfo, null, 2)}\n`);
+  if (isPacked) markAs("built", repository);
   writeFileSync(join(dist, lastBuilt), `${JSON.stringify(sbomOf(repository, files), null, 2)}\n`);
 }
 
