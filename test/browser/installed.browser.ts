@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { type TestContext, test } from "node:test";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { promisify } from "node:util";
+import { readCommit } from "../../src/app/version.ts";
 import { installedPackage, plainEnv } from "../support/installed.ts";
 import { startDemoProcess } from "./demo-process.ts";
 import { freshClone } from "./fresh-clone.ts";
@@ -21,6 +22,11 @@ function emptyFolder(t: TestContext): string {
   const folder = mkdtempSync(join(tmpdir(), "countersign-installed-"));
   t.after(() => rmSync(folder, { recursive: true, force: true }));
   return folder;
+}
+
+/** What the program that is installed in the folder says of itself. */
+async function commitOf(folder: string): Promise<string> {
+  return (await run("npx", ["--no-install", "countersign", "version", "--commit"], { cwd: folder, env })).stdout.trim();
 }
 
 async function servesItsPage(t: TestContext, directory: string, command: readonly [string, ...string[]]) {
@@ -44,7 +50,8 @@ test("a package that was built here serves the demo where it is installed, by an
   timeout,
 }, async (t) => {
   const { folder } = await installedPackage();
-  await servesItsPage(t, folder, ["npx", "countersign", "demo"]);
+  assert.equal(await commitOf(folder), readCommit());
+  await servesItsPage(t, folder, ["npx", "--no-install", "countersign", "demo"]);
 
   const older = emptyFolder(t);
   await run("npm", ["install", "--no-audit", "--no-fund", `node-${process.platform}-${process.arch}@20.19.6`], {
@@ -67,7 +74,8 @@ test("a git URL serves the demo where it is installed", { timeout }, async (t) =
   const url = `git+${pathToFileURL(repository).href}`;
   await run("npm", ["install", "--no-audit", "--no-fund", "--allow-git=all", url], { cwd: folder, env });
   assert.ok(!existsSync(join(folder, "node_modules", "yaml")), "the libraries were only needed to build it");
-  await servesItsPage(t, folder, ["npx", "countersign", "demo"]);
+  assert.equal(await commitOf(folder), (await run("git", ["rev-parse", "HEAD"], { cwd: repository })).stdout.trim());
+  await servesItsPage(t, folder, ["npx", "--no-install", "countersign", "demo"]);
 });
 
 test("a fresh clone serves the demo after the README's two commands", { timeout }, async (t) => {

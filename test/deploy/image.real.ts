@@ -6,11 +6,12 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { test } from "node:test";
 import type { Sbom } from "../../deploy/sbom.ts";
+import { readVersion } from "../../src/app/version.ts";
 import { findHelm, runProgram } from "../../src/integrations/kubernetes/helm/program.ts";
 import { programRunner } from "../../src/integrations/rendering/program.ts";
 import { components, pinned } from "../cluster/components.ts";
 import { kustomizeVersion } from "../support/real-renderer.ts";
-import { makeImage, startedAs } from "./image.ts";
+import { buildArgs, makeImage, startedAs } from "./image.ts";
 
 test("the steps of the Dockerfile make a program that runs with nothing else, and a list of what it is made of", async (t) => {
   const parent = mkdtempSync(join(tmpdir(), "countersign-image-"));
@@ -23,6 +24,7 @@ test("the steps of the Dockerfile make a program that runs with nothing else, an
       encoding: "utf8",
     });
   assert.match(run("--help"), /^ {2}start +run the bot$/m);
+  assert.equal(run("--version"), `countersign ${readVersion()} (commit ${buildArgs.COMMIT?.slice(0, 12)})\n`);
   assert.match(run("risk", "--help"), /countersign risk/);
   assert.ok(!existsSync(join(image, "app/node_modules")), "the program has its libraries in it");
   for (const file of [

@@ -6,6 +6,9 @@ import { type Instruction, type Stage, stagesOf } from "./dockerfile.ts";
 
 const stages = stagesOf(readFileSync("deploy/Dockerfile", "utf8"));
 
+/** What `--build-arg` gives. */
+export const buildArgs: Readonly<Record<string, string>> = { COMMIT: "0123456789abcdef0123456789abcdef01234567" };
+
 /** A base's own files, which are not there without a container. */
 const ofTheBase = ["/usr/bin/tini-static"];
 
@@ -15,14 +18,16 @@ function place(root: string, workdir: string, path: string): string {
 
 function carryOut(stage: Stage, root: string, roots: ReadonlyMap<string, string>): void {
   let workdir = "/";
+  const env = { ...process.env };
   for (const instruction of stage.instructions) {
     if (instruction.name === "WORKDIR") {
       workdir = instruction.text;
       mkdirSync(join(root, workdir), { recursive: true });
-    } else if (instruction.name === "COPY") copy(instruction, { root, workdir, roots });
+    } else if (instruction.name === "ARG") env[instruction.text] = buildArgs[instruction.text];
+    else if (instruction.name === "COPY") copy(instruction, { root, workdir, roots });
     // Packages of the base's distribution are not ours to install here.
     else if (instruction.name === "RUN" && !instruction.text.startsWith("apt-get"))
-      execFileSync("sh", ["-c", instruction.text], { cwd: join(root, workdir), stdio: "pipe" });
+      execFileSync("sh", ["-c", instruction.text], { cwd: join(root, workdir), env, stdio: "pipe" });
   }
 }
 
