@@ -6,20 +6,22 @@ ARG HELM_BASE=docker.io/library/golang:1.26-bookworm
 ARG BUILD_BASE=docker.io/library/node:24-bookworm-slim
 ARG RUN_BASE=gcr.io/distroless/cc-debian12:nonroot
 
-# The Helm that the tests use. Go checks every module against go.sum.
-FROM ${HELM_BASE} AS helm
+# The Helm that the tests use. Go checks every module against go.sum, and compiles for another processor without emulation.
+FROM --platform=$BUILDPLATFORM ${HELM_BASE} AS helm
+ARG TARGETARCH
 WORKDIR /src
 COPY test/cluster/go/helm/go.mod test/cluster/go/helm/go.sum ./
 RUN go list -m -f '{{.Version}}' helm.sh/helm/v4 > helm-version
-RUN CGO_ENABLED=0 GOTOOLCHAIN=local go build -mod=readonly -trimpath -buildvcs=false \
+RUN CGO_ENABLED=0 GOTOOLCHAIN=local GOARCH="$TARGETARCH" go build -mod=readonly -trimpath -buildvcs=false \
   -ldflags "-s -w -X helm.sh/helm/v4/internal/version.version=$(cat helm-version)" -o helm helm.sh/helm/v4/cmd/helm
 RUN cp "$(go list -m -f '{{.Dir}}' helm.sh/helm/v4)/LICENSE" HELM-LICENSE
 
-FROM ${HELM_BASE} AS kustomize
+FROM --platform=$BUILDPLATFORM ${HELM_BASE} AS kustomize
+ARG TARGETARCH
 WORKDIR /src
 COPY test/cluster/go/kustomize/go.mod test/cluster/go/kustomize/go.sum ./
 RUN go list -m -f '{{.Version}}' sigs.k8s.io/kustomize/kustomize/v5 > kustomize-version
-RUN CGO_ENABLED=0 GOTOOLCHAIN=local go build -mod=readonly -trimpath -buildvcs=false \
+RUN CGO_ENABLED=0 GOTOOLCHAIN=local GOARCH="$TARGETARCH" go build -mod=readonly -trimpath -buildvcs=false \
   -ldflags "-s -w -X sigs.k8s.io/kustomize/api/provenance.version=$(cat kustomize-version)" -o kustomize sigs.k8s.io/kustomize/kustomize/v5
 RUN cp "$(go list -m -f '{{.Dir}}' sigs.k8s.io/kustomize/kustomize/v5)/LICENSE" KUSTOMIZE-LICENSE
 

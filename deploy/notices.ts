@@ -1,4 +1,4 @@
-// Collects the licence notices of the libraries bundled into the published program.
+// Collects the licence notices of the libraries bundled into the built program.
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 

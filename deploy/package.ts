@@ -4,7 +4,6 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { build } from "./build.ts";
 import { withoutSourceLinks } from "./packaged-links.ts";
 
 interface Packed {
@@ -12,8 +11,11 @@ interface Packed {
   readonly files: readonly { readonly path: string }[];
 }
 
-/** The name of the file that npm wrote. Throws where the program was not built: npm leaves out what is missing without a word. */
-export function pack(directory: string, words: readonly string[]): string {
+/**
+ * The name of the file that npm wrote. Throws where the program was not built: npm leaves out what is missing without a word.
+ * `finish` gets the copy that is about to be packed.
+ */
+export function pack(directory: string, words: readonly string[], finish?: (copy: string) => void): string {
   const files = npmPack(directory, ["--dry-run"]).files.map(({ path }) => path);
   if (!files.includes("dist/src/cli.js"))
     throw new Error("There is no dist/src/cli.js to pack: npm run package builds it first.");
@@ -25,6 +27,7 @@ export function pack(directory: string, words: readonly string[]): string {
     rewrite("package.json", withoutDevelopment);
     for (const page of files.filter((file) => file.endsWith(".md")))
       rewrite(page, (text) => withoutSourceLinks(text, page, { source: directory, packaged: copy }));
+    finish?.(copy);
     return npmPack(directory, [copy, ...words]).filename;
   } finally {
     rmSync(copy, { recursive: true, force: true });
@@ -49,6 +52,6 @@ function npmPack(directory: string, words: readonly string[]): Packed {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const repository = fileURLToPath(new URL("..", import.meta.url));
-  await build(join(repository, "dist"));
+  await (await import("./build.ts")).build(join(repository, "dist"));
   process.stdout.write(`${pack(repository, process.argv.slice(2))}\n`);
 }

@@ -41,7 +41,7 @@ test("what is run are the commands of npm and Go, and the package's scripts", ()
     /^cp /,
     /^go list -m /,
     // Builds only what go.sum pins, with the base's own Go.
-    /^CGO_ENABLED=0 GOTOOLCHAIN=local go build -mod=readonly /,
+    /^CGO_ENABLED=0 GOTOOLCHAIN=local GOARCH="\$TARGETARCH" go build -mod=readonly /,
     /^\.\/node deploy\/image-(cache|sbom)\.ts /,
   ];
   assert.deepEqual(
