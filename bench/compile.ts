@@ -1,4 +1,4 @@
-// Compiles the benchmarked processes and builds the published package, so that type stripping is not measured.
+// Compiles the benchmarked processes and builds the built package, so that type stripping is not measured.
 import { execFile } from "node:child_process";
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
@@ -18,7 +18,7 @@ export async function compileBench(): Promise<string> {
   return tree;
 }
 
-/** Where the measured bot is as the published package has it: `src/bot.js`, with everything that it needs. */
+/** Where the measured bot is as the built package has it: `src/bot.js`, with everything that it needs. */
 export async function packageBot(): Promise<string> {
   const tree = join(root, ".countersign", "package");
   if (isUpToDate(root, ".countersign/package/package.json", ["bench/support/*.ts"])) return tree;

@@ -30,7 +30,7 @@ export interface PartOptions {
   readonly env?: NodeJS.ProcessEnv;
   /** The root of a compiled tree; the sources when left out. */
   readonly compiledIn?: string;
-  /** The root of a bundled tree, as the published package has it; goes before `compiledIn`. */
+  /** The root of a bundled tree, as the built package has it; goes before `compiledIn`. */
   readonly packagedIn?: string;
 }
 

@@ -1,4 +1,4 @@
-// Tests that the published package runs the demo without TypeScript or any other package.
+// Tests that the packed program runs the demo without TypeScript or any other package.
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { cpSync, globSync, mkdtempSync, rmSync } from "node:fs";
