@@ -1,4 +1,5 @@
 # The reaper: ends expired grants in this cluster, whether the bot runs or not. One set in each cluster.
+# `countersign rbac --reaper IMAGE` prints it with your names, and with only the rights that your roles need.
 # Its account may see and remove bindings and, in the one namespace of grants by token (access.namespace of the configuration), service
 # accounts; Secrets it may remove there, and never read. It cannot give anything to anybody.
 apiVersion: v1
@@ -92,8 +93,8 @@ spec:
         seccompProfile: { type: RuntimeDefault }
       containers:
         - name: reaper
-          image: countersign:0.1.0 # built from this repository, in your registry
-          args: [reaper, --namespace, countersign-grants, --every, 10s, --host, 0.0.0.0, --port, "8081"]
+          image: registry.example/countersign:TAG # the bot's image
+          args: [reaper, --namespace, countersign-grants, --every, 10s, --host, "::", --port, "8081"]
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -1,5 +1,6 @@
 // `countersign rbac`: prints or saves the RBAC objects of one cluster, for kubectl or the chart. No cluster is changed.
 
+import { isDeepStrictEqual } from "node:util";
 import { readVersion } from "../app/version.ts";
 import type { ClusterConfig, Config } from "../core/config/config.ts";
 import { botNamespaceOf } from "../core/kube/installation.ts";
@@ -16,11 +17,12 @@ import type { CliRun } from "./commands.ts";
 import { readText } from "./init/draft.ts";
 import { writeFiles } from "./init/files.ts";
 import { Questions } from "./init/questions.ts";
-import { enforcementHeading, enforcementOf, enforceOptions } from "./rbac-enforce.ts";
-import { installCommand, isForChart } from "./rbac-install.ts";
-import { checkGroupsListed, kindOf, rbacManifest } from "./rbac-manifest.ts";
-import type { RbacOptions } from "./rbac-options.ts";
-import { formatSavedRbac, rbacFileBeside, readSavedRbac } from "./rbac-saved.ts";
+import { enforcementHeading, enforcementOf, enforceOptions } from "./rbac/enforce.ts";
+import { installCommand, isForChart } from "./rbac/install.ts";
+import { checkGroupsListed, kindOf, rbacManifest } from "./rbac/manifest.ts";
+import type { RbacOptions } from "./rbac/options.ts";
+import { reaperManifest } from "./rbac/reaper.ts";
+import { formatSavedRbac, rbacFileBeside, readSavedRbac } from "./rbac/saved.ts";
 import { configFile, readConfig } from "./settings.ts";
 
 const options = {
@@ -42,6 +44,7 @@ const options = {
   "no-constrained": { type: "boolean" },
   kubectl: { type: "boolean" },
   write: { type: "boolean" },
+  reaper: { type: "string" },
 } as const;
 
 type Values = ReturnType<typeof valuesOf>;
@@ -63,6 +66,14 @@ export const rbac: CliRun = async (argv, env) => {
     );
     return 0;
   }
+  if (values.reaper !== undefined) {
+    if (isForChart(cluster, values))
+      throw new UsageError(
+        `The Helm chart installs the reaper of cluster ${cluster.name}. Without the chart, add --kubectl.`,
+      );
+    process.stdout.write(reaperManifest(config, cluster, values.reaper));
+    return 0;
+  }
   warnOfUnusedFlags(cluster, values);
   const file = rbacFileBeside(path, cluster.name);
   const { options: saved, setup } = readSavedRbac(file);
@@ -79,6 +90,10 @@ export const rbac: CliRun = async (argv, env) => {
   for (const kind of wanted.kinds ?? []) kindOf(kind);
   checkGroupsListed(cluster, wanted.groups);
   const all = { ...wanted, constrained: wanted.constrained ?? (await isConstrained(config, cluster)) };
+  if (config.installation === undefined && !isDeepStrictEqual(all.bot, saved.bot ?? bot))
+    process.stderr.write(
+      "If the cluster has another bot, this would take its rights away. Set “installation” first: docs/operate/several-bots.md\n",
+    );
   const manifest = rbacManifest(config, cluster, all);
   if (values.write === true) {
     await writeFiles(new Questions({}, false), [{ file, text: manifest + formatSavedRbac(all, setup) }], true);
@@ -128,6 +143,9 @@ function valuesOf(argv: readonly string[]) {
     (key) => !["config", "cluster", "kinds"].includes(key) && key in enforceOptions !== enforces,
   );
   if (stray !== undefined) throw new UsageError(`--${stray} ${enforces ? "does not go with" : "needs"} --enforce.`);
+  const beside = Object.keys(values).find((key) => !["config", "cluster", "kubectl", "reaper"].includes(key));
+  if (values.reaper !== undefined && beside !== undefined)
+    throw new UsageError(`--${beside} does not go with --reaper.`);
   return { ...values, enforce: [...(values.enforce ?? []), ...positionals] };
 }
 

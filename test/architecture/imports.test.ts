@@ -110,6 +110,7 @@ const homes: Readonly<Record<string, readonly string[]>> = {
   yaml: [
     "src/config",
     "src/cli/operator.ts",
+    "src/cli/rbac/reaper.ts",
     "src/cli/init",
     "src/integrations/yaml",
     "src/integrations/github-actions/inputs.ts",

@@ -16,6 +16,7 @@ const chart = await openChart();
 const config = `clusters: [{ name: production, environment: production, inCluster: true }]
 identity: { baseUrl: "https://countersign.example.com", provider: { issuer: "https://id.example.com:8443" } }
 prometheus: [{ url: "http://prometheus-operated.monitoring:9090", allowPrivateNetwork: true }]
+access: { roles: [{ name: view, title: View, clusterRole: view }] }
 `;
 const least = { config, secrets: secretsFor("SLACK_BOT_TOKEN", "SLACK_APP_TOKEN") };
 

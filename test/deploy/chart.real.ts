@@ -76,7 +76,7 @@ describe("the Helm chart", () => {
     [
       "a section that keeps to itself",
       { ...socketMode, config: config.replace("  host: 0.0.0.0", "") },
-      /in a pod http\.host must be 0\.0\.0\.0, not 127\.0\.0\.1/,
+      /in a pod http\.host must be "::", or 0\.0\.0\.0 for IPv4 alone, not 127\.0\.0\.1/,
     ],
     ["a key that there is not", { ...socketMode, replica: 2 }, /additional properties 'replica' not allowed/],
     [
@@ -122,8 +122,8 @@ describe("the Helm chart", () => {
     for (const key of ["dataDirectory", "audit", "http", "operations"])
       assert.doesNotMatch(short, new RegExp(`^${key}:`, "m"));
     const read = loaded(await textIn({ ...socketMode, config: short }));
-    assert.deepEqual(read.http, { host: "0.0.0.0", port: 8080, admissionWebhook: false, drainForMs: 5_000 });
-    assert.deepEqual(read.operations, { host: "0.0.0.0", port: 8081, notifyChannel: null, traces: null });
+    assert.deepEqual(read.http, { host: "::", port: 8080, admissionWebhook: false, drainForMs: 5_000 });
+    assert.deepEqual(read.operations, { host: "::", port: 8081, notifyChannel: null, traces: null });
     assert.equal(read.dataDirectory, "/var/lib/countersign");
     assert.equal(read.audit.checkpoints, "/var/lib/countersign-checkpoints");
     assert.equal(read.policy.digest, loaded(example).policy.digest);
@@ -177,7 +177,8 @@ describe("the Helm chart", () => {
   });
 
   test("its reaper is that of deploy/reaper.yaml, under the release's names", async () => {
-    const documents = await rendered(socketMode);
+    const image = { repository: "registry.example/countersign", tag: "TAG" };
+    const documents = await rendered({ ...socketMode, image, reaper: { keep: true } });
     const alone = documentsOf(readFileSync("deploy/reaper.yaml", "utf8")).filter(
       ({ kind, metadata }) => kind !== "Namespace" || metadata.name !== "countersign",
     );
@@ -278,7 +279,11 @@ describe("the rendered chart on a real API server", () => {
     const namespace = `chart-helm-${process.pid}-${Date.now().toString(36)}`;
     namespaces.push(namespace);
     await createNamespace(cluster, namespace);
-    const values = { ...socketMode, reaper: { createNamespace: false, grantsNamespace: namespace } };
+    const values = {
+      ...socketMode,
+      config: config.replace("countersign-grants", namespace),
+      reaper: { createNamespace: false },
+    };
     const helm = async (...args: readonly string[]) => {
       const { code, stderr } = await chart.helm(
         cluster.kubeconfig("admin"),

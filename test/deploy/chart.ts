@@ -24,6 +24,8 @@ export interface Chart {
   /** Runs Helm itself on a cluster. */
   helm(kubeconfig: string, args: readonly string[], values: object): Promise<Rendered>;
   uninstall(kubeconfig: string, name: string, namespace: string): Promise<Rendered>;
+  /** The objects of an installed release. */
+  manifest(kubeconfig: string, name: string, namespace: string): Promise<string>;
   /** Twice is once; what is said on standard error is kept. */
   lint(values: object): Promise<Rendered>;
   /** What `helm install` would print, without a cluster. */
@@ -43,6 +45,8 @@ export async function openChart(): Promise<Chart> {
     helm: (kubeconfig, args, values) => run(helm, [...args, "--kubeconfig", kubeconfig], values, {}),
     uninstall: (kubeconfig, name, namespace) =>
       run(helm, ["uninstall", name, "--namespace", namespace, "--kubeconfig", kubeconfig], null, {}),
+    manifest: async (kubeconfig, name, namespace) =>
+      (await run(helm, ["get", "manifest", name, "--namespace", namespace, "--kubeconfig", kubeconfig], null, {})).text,
     lint: (values) => run(helm, ["lint", "--strict", chartDirectory], values, {}),
     async notes(values) {
       const args = ["install", release.name, chartDirectory, "--namespace", release.namespace, "--dry-run=client"];

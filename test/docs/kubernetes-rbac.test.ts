@@ -9,7 +9,7 @@ import { printedRights } from "../support/linked.ts";
 const page = readFileSync("docs/operate/kubernetes-rbac.md", "utf8");
 const yaml = /^```yaml\n(.*?)^```/ms.exec(page)?.[1] ?? "";
 const commands = [...page.matchAll(/^ {4}countersign (rbac [^|\n]*)/gm)].map(([, text = ""]) =>
-  text.trim().split(" ").slice(1),
+  text.replace(" --write", "").trim().split(" ").slice(1),
 );
 
 const rest = `channels: { approvals: "#a", audit: "#b" }

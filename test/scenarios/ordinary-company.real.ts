@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { pressablesOf } from "../../demo/slack/block-ids.ts";
 import { watchAccount, watchesSection, watchRules } from "../../demo/watches.ts";
-import { watchReads } from "../../src/cli/rbac-verbs.ts";
+import { watchReads } from "../../src/cli/rbac/verbs.ts";
 import { watchAccountObjects } from "../../src/kubernetes/rbac-watches.ts";
 import { startCompany } from "../cluster/company/start.ts";
 import { createNamespace, output } from "../cluster/test-cluster.ts";

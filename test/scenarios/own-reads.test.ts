@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { RequestEntry } from "../../demo/cluster/request-log.ts";
-import { basicReads, verbRightsIn } from "../../src/cli/rbac-verbs.ts";
+import { basicReads, verbRightsIn } from "../../src/cli/rbac/verbs.ts";
 import { readConfig } from "../../src/cli/settings.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { sendCommand } from "../support/chat.ts";

@@ -1,6 +1,6 @@
 // Seeds RBAC for the demo with sign-in: users can read, approvals add a verb's rights, and the bot impersonates.
 
-import { watchReads } from "../../../src/cli/rbac-verbs.ts";
+import { watchReads } from "../../../src/cli/rbac/verbs.ts";
 import { verbs } from "../../../src/commands/index.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import { roleOf } from "../../../src/core/kube/role.ts";

@@ -1,7 +1,9 @@
 // The HTTP server of the health listener's thread: answers `/healthz` itself, and forwards the rest to the main loop.
+
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { parentPort } from "node:worker_threads";
+import { listenHost } from "../../core/http/listen-host.ts";
 import type { WebResponse } from "../../core/http/route.ts";
 import { beatAgeMs } from "./heartbeat.ts";
 import { type FromListener, healthPath, type ListenerOptions, type ToListener } from "./messages.ts";
@@ -85,7 +87,7 @@ export function serve(options: ListenerOptions): Server {
   server.requestTimeout = 10_000;
   server.maxConnections = 128;
   server.once("error", (error) => say({ kind: "not-listening", why: error.message }));
-  server.listen(options.port, options.host, () => {
+  server.listen(options.port, listenHost(options.host), () => {
     say({ kind: "listening", port: (server.address() as AddressInfo).port });
   });
   return server;

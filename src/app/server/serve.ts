@@ -1,6 +1,8 @@
 // The web server for Socket Mode. In HTTP mode the same routes are served beside Slack's own path.
+
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
+import { listenHost } from "../../core/http/listen-host.ts";
 import type { HttpHandler } from "../../core/http/route.ts";
 
 export interface WebServer {
@@ -24,7 +26,7 @@ export async function serveWeb(of: {
   server.requestTimeout = 10_000;
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
-    server.listen(of.port, of.host, () => resolve());
+    server.listen(of.port, listenHost(of.host), () => resolve());
   });
   return {
     port: (server.address() as AddressInfo).port,

@@ -7,8 +7,8 @@ import type { AccessRule } from "../../core/verbs/action.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";
 import { approvedRoles } from "../../kubernetes/rbac.ts";
 import { constrainsImpersonation } from "../../kubernetes/server-version.ts";
-import { narrowestRights } from "../rbac-manifest.ts";
-import type { Rights } from "../rbac-options.ts";
+import { narrowestRights } from "../rbac/manifest.ts";
+import type { Rights } from "../rbac/options.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 import { applyRbac, briefly } from "./reviews.ts";
 

@@ -2,7 +2,7 @@
 import type { Config } from "../../core/config/config.ts";
 import { botNamespaceOf } from "../../core/kube/installation.ts";
 import { shellWord } from "../output.ts";
-import { rbacFileBeside, readSavedRbac } from "../rbac-saved.ts";
+import { rbacFileBeside, readSavedRbac } from "../rbac/saved.ts";
 
 export function doctorInPod(file: string, config: Config | null): string {
   const home = config?.clusters.find(({ access }) => access.kind === "in-cluster")?.name ?? "";

@@ -8,8 +8,8 @@ import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts"
 import { cacheRules, writeRules } from "../../kubernetes/rbac.ts";
 import type { Rule } from "../../kubernetes/rbac-objects.ts";
 import { withClusters } from "../clusters.ts";
-import { narrowestRights } from "../rbac-manifest.ts";
-import { basicReads } from "../rbac-verbs.ts";
+import { narrowestRights } from "../rbac/manifest.ts";
+import { basicReads } from "../rbac/verbs.ts";
 import { type Check, type Finding, fail, ok, warn } from "./finding.ts";
 import { accessesOf, applyRbac, briefly, formatAccess, type Reviews, reviewsOf } from "./reviews.ts";
 

@@ -6,7 +6,7 @@ import { at, listAt, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
 import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
 import { shellWord } from "../output.ts";
-import { initMarker, rbacFileName } from "../rbac-saved.ts";
+import { initMarker, rbacFileName } from "../rbac/saved.ts";
 import { beside, type ClusterSetup, type Draft, readText } from "./draft.ts";
 
 export const rbacFileOf = (draft: Draft, cluster: string): string => beside(draft, rbacFileName(cluster));

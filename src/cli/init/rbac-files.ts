@@ -1,8 +1,8 @@
 // Makes one RBAC manifest for each cluster.
 import type { Config } from "../../core/config/config.ts";
 import { alertsUserOf } from "../../core/kube/installation.ts";
-import { rbacManifest } from "../rbac-manifest.ts";
-import { formatSavedRbac, readSavedRbac } from "../rbac-saved.ts";
+import { rbacManifest } from "../rbac/manifest.ts";
+import { formatSavedRbac, readSavedRbac } from "../rbac/saved.ts";
 import { rbacFileOf, setupOf } from "./cluster-setup.ts";
 import type { Draft } from "./draft.ts";
 import type { OutputFile } from "./files.ts";

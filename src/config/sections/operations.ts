@@ -7,7 +7,7 @@ const port = { minimum: 0, maximum: 65_535 };
 
 export const http = s.optional("Where the bot serves sign-in pages and, in HTTP mode, Slack's requests.", {
   port: s.whole("TCP port; 0 takes a free one.", { ...port, default: 8080 }),
-  host: s.text("The address to listen on.", { default: "127.0.0.1" }),
+  host: s.text('The address to listen on. `"::"` is all addresses of IPv4 and IPv6.', { default: "127.0.0.1" }),
   admissionWebhook: s.flag("Answer the webhook of `countersign rbac --enforce` at `/admission/CLUSTER`.", {
     default: false,
   }),
@@ -38,7 +38,9 @@ export const operations = s.optional(
   "How the bot itself is monitored: health, readiness and metrics on a port of their own, which users never reach.",
   {
     port: s.whole("TCP port of `/healthz`, `/readyz` and `/metrics`; 0 takes a free one.", { ...port, default: 8081 }),
-    host: s.text("The address to listen on; in a pod `0.0.0.0`.", { default: "127.0.0.1" }),
+    host: s.text('The address to listen on. In a pod `"::"`: all addresses of IPv4 and IPv6.', {
+      default: "127.0.0.1",
+    }),
     notifyChannel: channel("The channel that hears when a component of the bot is down. Default: the audit channel.", {
       was: "tell",
     }),

@@ -38,6 +38,8 @@ export function grantIdIn(labels: JsonObject): string | null {
 /** Where the bot runs, unless the admin chooses another namespace. */
 export const botNamespaceOf = (installation: Installation): string => `countersign${suffix("-", installation)}`;
 
+export const reaperNameOf = (installation: Installation): string => `countersign-reaper${suffix("-", installation)}`;
+
 /** The default of `access.namespace`. */
 export const grantsNamespaceOf = (installation: Installation): string =>
   `countersign-grants${suffix("-", installation)}`;

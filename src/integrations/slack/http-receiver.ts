@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type RequestListener, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { HTTPReceiver, type Receiver } from "@slack/bolt";
+import { listenHost } from "../../core/http/listen-host.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
 import { acknowledgedWithinMs, closeServer } from "./close-server.ts";
@@ -45,7 +46,7 @@ export function httpReceiver(settings: HttpSettings): Receiver {
   return {
     init: (app) => bolt.init(app),
     start: async () => {
-      await once(server.listen({ port, host }), "listening");
+      await once(server.listen({ port, host: listenHost(host) }), "listening");
       server.on("error", (error) => log.error("could not accept a connection", { error }));
       return (server.address() as AddressInfo).port;
     },

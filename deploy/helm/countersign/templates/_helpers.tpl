@@ -10,9 +10,14 @@ app.kubernetes.io/name: countersign
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
+{{- /* The chart of a release names its image by digest. It is used unless the values name another. */}}
 {{- define "countersign.image" -}}
+{{- $released := get (.Chart.Annotations | default dict | toJson | fromJson) "countersign.dev/image" -}}
 {{- with .Values.image -}}
-{{- if .digest }}{{ .repository }}@{{ .digest }}{{ else }}{{ .repository }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}
+{{- if .digest }}{{ if and $released (eq .repository "countersign") }}{{ first (splitList "@" $released) }}{{ else }}{{ .repository }}{{ end }}@{{ .digest }}
+{{- else if and $released (not .tag) (has .repository (list "countersign" (first (splitList "@" $released)))) }}{{ $released }}
+{{- else if and $released (eq .repository "countersign") }}{{ first (splitList "@" $released) }}:{{ .tag }}
+{{- else }}{{ .repository }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}
 {{- end -}}
 {{- end }}
 
@@ -27,10 +32,10 @@ dataDirectory: /var/lib/countersign
 audit: { checkpoints: /var/lib/countersign-checkpoints }
 {{- end }}
 {{- if not (hasKey $given "http") }}
-http: { host: 0.0.0.0 }
+http: { host: "::" }
 {{- end }}
 {{- if not (hasKey $given "operations") }}
-operations: { host: 0.0.0.0 }
+operations: { host: "::" }
 {{- end }}
 {{- end }}
 

@@ -24,17 +24,20 @@
 {{- end }}
 {{- $wanted = append $wanted (list "retention.archive" $config.retention.archive "/var/lib/countersign-archive") }}
 {{- end }}
-{{- range $section := list "http" "operations" }}
-{{- if hasKey $config $section }}
-{{- $wanted = append $wanted (list (printf "%s.host" $section) ((get $config $section).host | default "127.0.0.1") "0.0.0.0") }}
-{{- end }}
-{{- end }}
 {{- $wanted = append $wanted (list "http.port" ($config.http).port "8080") }}
 {{- $wanted = append $wanted (list "operations.port" ($config.operations).port "8081") }}
 {{- range $wanted }}
 {{- $came := index . 1 }}
 {{- if and $came (ne (toString $came) (index . 2)) }}
 {{- fail (printf "config: in a pod %s must be %s, not %v. Leave it out, or set it to that." (index . 0) (index . 2) $came) }}
+{{- end }}
+{{- end }}
+{{- range $section := list "http" "operations" }}
+{{- if hasKey $config $section }}
+{{- $host := (get $config $section).host | default "127.0.0.1" | toString }}
+{{- if not (has $host (list "::" "0.0.0.0")) }}
+{{- fail (printf "config: in a pod %s.host must be \"::\", or 0.0.0.0 for IPv4 alone, not %s. Set it to that." $section $host) }}
+{{- end }}
 {{- end }}
 {{- end }}
 {{- $named := list "COUNTERSIGN_CONFIG" }}

@@ -9,6 +9,9 @@ metadata:
   annotations: {{- toYaml . | nindent 4 }}
   {{- end }}
 spec:
+  {{- if eq (toString ((include "countersign.config" . | fromYaml).http).host) "::" }}
+  ipFamilyPolicy: PreferDualStack
+  {{- end }}
   selector: {{- include "countersign.selector" . | nindent 4 }}
   ports:
     - { name: http, port: 80, targetPort: http }
@@ -24,7 +27,7 @@ metadata:
     {{- include "countersign.labels" . | nindent 4 }}
     app.kubernetes.io/component: operations
 spec:
-  clusterIP: None
+  clusterIP: None # of the cluster's first IP family alone, so that no pod is scraped twice
   publishNotReadyAddresses: true # the metrics of a bot that is not ready are the ones that are wanted
   selector: {{- include "countersign.selector" . | nindent 4 }}
   ports:

@@ -1,10 +1,19 @@
-{{- if .Values.reaper.enabled }}
+{{- $reaper := include "countersign.reaper" . | fromJson }}
+{{- if $reaper.resources }}
+{{- $config := fromYaml .Values.config }}
+{{- $suffix := include "countersign.suffix" (list $config "-") }}
+{{- $name := print .Release.Name "-reaper" $suffix }}
+{{- $hasTokens := has "serviceaccounts" $reaper.resources }}
+{{- $createsNamespace := and $hasTokens .Values.reaper.createNamespace }}
+{{- range include "countersign.rbacObjects" . | fromJsonArray }}
+{{- if and (eq (toString .kind) "Namespace") (eq (toString (.metadata).name) $reaper.namespace) }}{{ $createsNamespace = false }}{{ end }}
+{{- end }}
 # As deploy/reaper.yaml, which a test holds this to.
-{{- if and .Values.reaper.createNamespace (not (contains "kind: Namespace" .Values.rbac.objects)) }}
+{{- if $createsNamespace }}
 apiVersion: v1
 kind: Namespace
 metadata:
-  name: {{ .Values.reaper.grantsNamespace }}
+  name: {{ quote $reaper.namespace }}
   annotations:
     helm.sh/resource-policy: keep # grants that are active outlive the release
 ---
@@ -12,24 +21,25 @@ metadata:
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ .Release.Name }}-reaper
+  name: {{ $name }}
   namespace: {{ .Release.Namespace }}
-  labels: { app.kubernetes.io/name: countersign-reaper }
+  labels: { app.kubernetes.io/name: countersign-reaper{{ $suffix }} }
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
-  name: {{ .Release.Name }}-reaper
+  name: {{ $name }}
 rules:
   - apiGroups: [rbac.authorization.k8s.io]
-    resources: [rolebindings, clusterrolebindings]
+    resources: {{ without $reaper.resources "serviceaccounts" | toJson }}
     verbs: [list, delete]
 ---
+{{- if $hasTokens }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: {{ .Release.Name }}-reaper
-  namespace: {{ .Values.reaper.grantsNamespace }}
+  name: {{ $name }}
+  namespace: {{ quote $reaper.namespace }}
 rules:
   - apiGroups: [""]
     resources: [serviceaccounts]
@@ -41,50 +51,51 @@ rules:
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: {{ .Release.Name }}-reaper
-  namespace: {{ .Values.reaper.grantsNamespace }}
+  name: {{ $name }}
+  namespace: {{ quote $reaper.namespace }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: {{ .Release.Name }}-reaper
+  name: {{ $name }}
 subjects:
   - kind: ServiceAccount
-    name: {{ .Release.Name }}-reaper
+    name: {{ $name }}
     namespace: {{ .Release.Namespace }}
 ---
+{{- end }}
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
 metadata:
-  name: {{ .Release.Name }}-reaper
+  name: {{ $name }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
-  name: {{ .Release.Name }}-reaper
+  name: {{ $name }}
 subjects:
   - kind: ServiceAccount
-    name: {{ .Release.Name }}-reaper
+    name: {{ $name }}
     namespace: {{ .Release.Namespace }}
 ---
 apiVersion: apps/v1
 kind: Deployment
 metadata:
-  name: {{ .Release.Name }}-reaper
+  name: {{ $name }}
   namespace: {{ .Release.Namespace }}
-  labels: { app.kubernetes.io/name: countersign-reaper }
+  labels: { app.kubernetes.io/name: countersign-reaper{{ $suffix }} }
 spec:
   replicas: 2 # either does all of the work; what one has removed the other finds gone
   selector:
-    matchLabels: { app.kubernetes.io/name: countersign-reaper }
+    matchLabels: { app.kubernetes.io/name: countersign-reaper{{ $suffix }} }
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: countersign-reaper
+        app.kubernetes.io/name: countersign-reaper{{ $suffix }}
         {{- with .Values.reaper.podLabels }}{{- toYaml . | nindent 8 }}{{- end }}
       {{- with .Values.reaper.podAnnotations }}
       annotations: {{- toYaml . | nindent 8 }}
       {{- end }}
     spec:
-      serviceAccountName: {{ .Release.Name }}-reaper
+      serviceAccountName: {{ $name }}
       {{- with .Values.reaper.priorityClassName }}
       priorityClassName: {{ . }}
       {{- end }}
@@ -100,7 +111,7 @@ spec:
       {{ $key }}: {{- toYaml . | nindent 8 }}
       {{- end }}
       {{- end }}
-      {{- $labels := dict "app.kubernetes.io/name" "countersign-reaper" }}
+      {{- $labels := dict "app.kubernetes.io/name" (print "countersign-reaper" $suffix) }}
       topologySpreadConstraints: {{- include "countersign.spread" (dict "constraints" .Values.reaper.topologySpreadConstraints "labels" $labels) | nindent 8 }}
       securityContext:
         runAsNonRoot: true
@@ -108,7 +119,19 @@ spec:
       containers:
         - name: reaper
           image: {{ include "countersign.image" . }}
-          args: [reaper, --namespace, {{ .Values.reaper.grantsNamespace }}, --every, {{ .Values.reaper.every }}, --host, 0.0.0.0, --port, "8081"]
+          args:
+            - reaper
+            - --namespace
+            - {{ quote $reaper.namespace }}
+            {{- with $config.installation }}
+            - --installation
+            - {{ quote . }}
+            {{- end }}
+            {{- if lt (len $reaper.resources) 3 }}
+            - --resources
+            - {{ join "," $reaper.resources }}
+            {{- end }}
+            {{- list "--every" .Values.reaper.every "--host" "::" "--port" "8081" | toYaml | nindent 12 }}
           securityContext: {{- include "countersign.containerSecurity" . | nindent 12 }}
           resources: {{- toYaml .Values.reaper.resources | nindent 12 }}
           livenessProbe:
@@ -122,10 +145,10 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ .Release.Name }}-reaper
+  name: {{ $name }}
   namespace: {{ .Release.Namespace }}
 spec:
   minAvailable: 1
   selector:
-    matchLabels: { app.kubernetes.io/name: countersign-reaper }
+    matchLabels: { app.kubernetes.io/name: countersign-reaper{{ $suffix }} }
 {{- end }}

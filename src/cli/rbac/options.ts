@@ -1,8 +1,8 @@
 // The types of what `countersign rbac` is asked for, and of the rights that follow from it.
 
-import type { BotAccount, RbacInput } from "../kubernetes/rbac.ts";
-import type { OwnRbacInput } from "../kubernetes/rbac-own.ts";
-import type { VerbRights } from "./rbac-verbs.ts";
+import type { BotAccount, RbacInput } from "../../kubernetes/rbac.ts";
+import type { OwnRbacInput } from "../../kubernetes/rbac-own.ts";
+import type { VerbRights } from "./verbs.ts";
 
 /** The flags of `countersign rbac`. */
 export interface RbacOptions {

@@ -1,11 +1,11 @@
 // Remembers the options of a cluster's RBAC in the last lines of its file, so that printing it again gives no wider rights.
 import { dirname, join } from "node:path";
-import { at, isJsonObject, type Json, type JsonObject, textAt } from "../core/json/json.ts";
-import { tryJson } from "../core/json/read-json.ts";
-import type { BotAccount } from "../kubernetes/rbac.ts";
-import { UsageError } from "./args.ts";
-import { readText } from "./init/draft.ts";
-import type { RbacOptions } from "./rbac-options.ts";
+import { at, isJsonObject, type Json, type JsonObject, textAt } from "../../core/json/json.ts";
+import { tryJson } from "../../core/json/read-json.ts";
+import type { BotAccount } from "../../kubernetes/rbac.ts";
+import { UsageError } from "../args.ts";
+import { readText } from "../init/draft.ts";
+import type { RbacOptions } from "./options.ts";
 
 export const initMarker = "# For the next countersign init: ";
 const rbacMarker = "# For the next countersign rbac: ";

@@ -1,12 +1,12 @@
 // Parses the flags of `countersign rbac --enforce` into the input for the admission rules.
 
-import type { ClusterConfig, Config } from "../core/config/config.ts";
-import { readLimited } from "../core/files/read-limited.ts";
-import { objectNameOf } from "../core/kube/installation.ts";
-import type { Enforcement } from "../kubernetes/enforcement.ts";
-import type { ListedKind } from "../kubernetes/rbac.ts";
-import { writingAccounts } from "../kubernetes/rbac-accounts.ts";
-import { UsageError } from "./args.ts";
+import type { ClusterConfig, Config } from "../../core/config/config.ts";
+import { readLimited } from "../../core/files/read-limited.ts";
+import { objectNameOf } from "../../core/kube/installation.ts";
+import type { Enforcement } from "../../kubernetes/enforcement.ts";
+import type { ListedKind } from "../../kubernetes/rbac.ts";
+import { writingAccounts } from "../../kubernetes/rbac-accounts.ts";
+import { UsageError } from "../args.ts";
 
 export const enforceOptions = {
   enforce: { type: "string", multiple: true },

@@ -1,13 +1,14 @@
 // Says how an RBAC manifest is installed: by Helm in the cluster that the bot runs in, and by kubectl elsewhere.
 
-import { packageFile } from "../app/version.ts";
-import type { ClusterConfig } from "../core/config/config.ts";
-import { textAt } from "../core/json/json.ts";
-import { botNamespaceOf } from "../core/kube/installation.ts";
-import type { RbacInput } from "../kubernetes/rbac.ts";
-import { shellWord } from "./output.ts";
-import type { RbacOptions } from "./rbac-options.ts";
-import { rbacFileName, type SavedRbac } from "./rbac-saved.ts";
+import { adminPlaceholder } from "../init/cluster-setup.ts";
+import { chartOf, readBuild } from "../init/image.ts";
+import type { ClusterConfig } from "../../core/config/config.ts";
+import { textAt } from "../../core/json/json.ts";
+import { botNamespaceOf } from "../../core/kube/installation.ts";
+import type { RbacInput } from "../../kubernetes/rbac.ts";
+import { shellWord } from "../output.ts";
+import type { RbacOptions } from "./options.ts";
+import { rbacFileName, type SavedRbac } from "./saved.ts";
 
 type Install = Pick<RbacInput, "bot" | "installation"> & Pick<RbacOptions, "kubectl">;
 
@@ -32,15 +33,17 @@ export function installCommand(
   cluster: ClusterConfig,
   install: Install & Pick<SavedRbac, "setup">,
 ): string {
-  const context = shellWord(textAt(install.setup, "context") || "YOUR_CONTEXT");
-  const kubeconfig = textAt(install.setup, "kubeconfig");
+  // Without a uid, an earlier `init` may have saved the context of another cluster with the same address.
+  const known = cluster.access.kind === "in-cluster" || textAt(install.setup, "uid") !== "" ? install.setup : null;
+  const context = shellWord(textAt(known, "context") || adminPlaceholder);
+  const kubeconfig = textAt(known, "kubeconfig");
   const from = kubeconfig === "" ? "" : `--kubeconfig ${shellWord(kubeconfig)} `;
   return isForChart(cluster, install)
-    ? `helm ${from}--kube-context ${context} ${upgrade(install, packageFile("deploy/helm/countersign"), file)}`
+    ? `helm ${from}--kube-context ${context} ${upgrade(install, chartOf(readBuild()), file)}`
     : `kubectl ${from}--context ${context} apply -f ${shellWord(file)}`;
 }
 
 function upgrade({ bot, installation }: Install, chart: string, file: string): string {
   const namespace = bot.kind === "User" ? botNamespaceOf(installation) : bot.namespace;
-  return `upgrade countersign ${shellWord(chart)} -n ${shellWord(namespace)} --reset-then-reuse-values --set-file rbac.objects=${shellWord(file)}`;
+  return `upgrade countersign ${chart} -n ${shellWord(namespace)} --reset-then-reuse-values --set-file rbac.objects=${shellWord(file)}`;
 }

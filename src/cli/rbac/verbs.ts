@@ -1,17 +1,17 @@
 // Picks the verbs that can run in a cluster, with the rights that each needs. `countersign rbac` and `doctor` both use it.
 
-import { matchesWildcard } from "../approvals/policy/glob.ts";
-import { rulesLettingIn } from "../approvals/policy/may-ever.ts";
-import { verbs } from "../commands/index.ts";
-import { alwaysRead, isClusterScoped, isHelmVerb, readByWatches, readsListed, readsOf } from "../commands/reads.ts";
-import type { ClusterConfig, Config } from "../core/config/config.ts";
-import { listAt } from "../core/json/json.ts";
-import { roleOf } from "../core/kube/role.ts";
-import type { Rule as PolicyRule } from "../core/policy/policy.ts";
-import { promotionVerb } from "../core/records/promotion.ts";
-import type { AccessRule, AnyAction } from "../core/verbs/action.ts";
-import type { ListedKind } from "../kubernetes/rbac.ts";
-import type { ReadRule } from "../kubernetes/rbac-own.ts";
+import { matchesWildcard } from "../../approvals/policy/glob.ts";
+import { rulesLettingIn } from "../../approvals/policy/may-ever.ts";
+import { verbs } from "../../commands/index.ts";
+import { alwaysRead, isClusterScoped, isHelmVerb, readByWatches, readsListed, readsOf } from "../../commands/reads.ts";
+import type { ClusterConfig, Config } from "../../core/config/config.ts";
+import { listAt } from "../../core/json/json.ts";
+import { roleOf } from "../../core/kube/role.ts";
+import type { Rule as PolicyRule } from "../../core/policy/policy.ts";
+import { promotionVerb } from "../../core/records/promotion.ts";
+import type { AccessRule, AnyAction } from "../../core/verbs/action.ts";
+import type { ListedKind } from "../../kubernetes/rbac.ts";
+import type { ReadRule } from "../../kubernetes/rbac-own.ts";
 
 export interface VerbRights {
   readonly name: string;

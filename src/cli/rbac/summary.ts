@@ -1,14 +1,14 @@
 // Writes the comment lines at the top of an RBAC manifest, by which an admin can judge it.
 
-import type { ClusterConfig, Config } from "../core/config/config.ts";
-import { approvedGroup } from "../core/kube/role.ts";
-import { counted } from "../core/text/plural.ts";
-import { catalogueRules, merged, writeRules } from "../kubernetes/rbac.ts";
-import type { Rule } from "../kubernetes/rbac-objects.ts";
-import { headingLines } from "./rbac-install.ts";
-import type { Rights } from "./rbac-options.ts";
-import { accountRights, grantLines } from "./rbac-others.ts";
-import { kindText, type VerbRights } from "./rbac-verbs.ts";
+import type { ClusterConfig, Config } from "../../core/config/config.ts";
+import { approvedGroup } from "../../core/kube/role.ts";
+import { counted } from "../../core/text/plural.ts";
+import { catalogueRules, merged, writeRules } from "../../kubernetes/rbac.ts";
+import type { Rule } from "../../kubernetes/rbac-objects.ts";
+import { headingLines } from "./install.ts";
+import type { Rights } from "./options.ts";
+import { accountRights, grantLines } from "./others.ts";
+import { kindText, type VerbRights } from "./verbs.ts";
 
 const reading: readonly string[] = ["get", "list", "watch"];
 

@@ -1,26 +1,26 @@
 // Builds the RBAC manifest of one cluster from the configuration, without asking the cluster.
 
-import type { ClusterConfig, Config, ImpersonationConfig } from "../core/config/config.ts";
-import { type JsonObject, listAt, mapAt } from "../core/json/json.ts";
+import type { ClusterConfig, Config, ImpersonationConfig } from "../../core/config/config.ts";
+import { type JsonObject, listAt, mapAt } from "../../core/json/json.ts";
 import {
   alertsUserOf,
   type Installation,
   objectNameOf,
   rbacManagerOf,
   watchesUserOf,
-} from "../core/kube/installation.ts";
-import { catalogueManifests, grantedRoles } from "../features/access/model/manifests.ts";
-import { systems } from "../integrations/index.ts";
-import { type ListedKind, rbacObjects, subjectOf } from "../kubernetes/rbac.ts";
-import { accountObjects } from "../kubernetes/rbac-accounts.ts";
-import { bindings } from "../kubernetes/rbac-objects.ts";
-import { ownRbacObjects } from "../kubernetes/rbac-own.ts";
-import { watchAccountObjects, watchTriggerObjects } from "../kubernetes/rbac-watches.ts";
-import { exactYaml } from "../kubernetes/yaml-text.ts";
-import { UsageError } from "./args.ts";
-import type { RbacOptions, Rights } from "./rbac-options.ts";
-import { rbacSummary } from "./rbac-summary.ts";
-import { basicReads, verbRightsIn, watchReads } from "./rbac-verbs.ts";
+} from "../../core/kube/installation.ts";
+import { catalogueManifests, grantedRoles } from "../../features/access/model/manifests.ts";
+import { systems } from "../../integrations/index.ts";
+import { type ListedKind, rbacObjects, subjectOf } from "../../kubernetes/rbac.ts";
+import { accountObjects } from "../../kubernetes/rbac-accounts.ts";
+import { bindings } from "../../kubernetes/rbac-objects.ts";
+import { ownRbacObjects } from "../../kubernetes/rbac-own.ts";
+import { watchAccountObjects, watchTriggerObjects } from "../../kubernetes/rbac-watches.ts";
+import { exactYaml } from "../../kubernetes/yaml-text.ts";
+import { UsageError } from "../args.ts";
+import type { RbacOptions, Rights } from "./options.ts";
+import { rbacSummary } from "./summary.ts";
+import { basicReads, verbRightsIn, watchReads } from "./verbs.ts";
 
 /** YAML for `kubectl apply` or the chart's `rbac.objects`. Throws a `UsageError` for a wrong kind or unlisted groups. */
 export function rbacManifest(config: Config, cluster: ClusterConfig, options: RbacOptions): string {

@@ -1,0 +1,28 @@
+{{- /* Refuses what `countersign rbac` printed for another account or another bot. Objects of the admin's own are left alone. */}}
+{{- $config := fromYaml .Values.config }}
+{{- if and (hasKey $config "installation") (not (kindIs "string" $config.installation)) }}
+{{- fail "config: Helm does not read installation as a text. Put its value in quotes." }}
+{{- end }}
+{{- $manager := print "countersign-rbac" (include "countersign.suffix" (list $config ".")) }}
+{{- $ownBinding := print "countersign" (include "countersign.suffix" (list $config ".")) }}
+{{- $account := printf "%s/%s" .Release.Namespace .Values.serviceAccount.name }}
+{{- $home := "" }}
+{{- range $config.clusters }}{{ if and (kindIs "map" .) .inCluster }}{{ $home = .name }}{{ end }}{{ end }}
+{{- $again := printf "Write it again: countersign rbac --cluster %v --bot %s --write" ($home | default "NAME") $account }}
+{{- range include "countersign.rbacObjects" . | fromJsonArray }}
+  {{- $printedFor := toString (get ((.metadata).labels | default dict) "app.kubernetes.io/managed-by") }}
+  {{- if hasPrefix "countersign-rbac" $printedFor }}
+    {{- if ne $printedFor $manager }}
+      {{- fail (printf "rbac.objects: %s is for a bot with another installation than the configuration has. %s" .metadata.name $again) }}
+    {{- end }}
+    {{- $isOwn := eq .metadata.name $ownBinding }}
+    {{- range .subjects }}
+      {{- $isAccount := eq .kind "ServiceAccount" }}
+      {{- $name := ternary (printf "%v/%v" .namespace .name) (toString .name | trimPrefix "system:serviceaccount:" | replace ":" "/") $isAccount }}
+      {{- /* Without inCluster, the bot may be a user of a kubeconfig here. */}}
+      {{- if and (or $isAccount (and $isOwn $home)) (ne $name $account) }}
+        {{- fail (printf "rbac.objects: it gives the bot's rights to %s, but this release runs as %s. %s" (ternary $name .name $isAccount) $account $again) }}
+      {{- end }}
+    {{- end }}
+  {{- end }}
+{{- end }}
