@@ -6,6 +6,7 @@ import { features } from "../../src/app/features.ts";
 import { Restores } from "../../src/app/restores.ts";
 import { findOwnPod } from "../../src/cli/accept/own-pod.ts";
 import { acceptCommand, acceptCommandWhileDown, programInImage } from "../../src/core/files/accept-command.ts";
+import { textAt } from "../../src/core/json/json.ts";
 import type { JobHandlers } from "../../src/core/ports/jobs.ts";
 import { allJobKinds } from "../../src/core/ports/stored-jobs.ts";
 import type { Request } from "../../src/core/records/request.ts";
@@ -107,7 +108,7 @@ test("a damaged setting refuses changes too", async (t) => {
   assert.match(one.refusal()?.hint ?? "", /accept restore unknown/);
 });
 
-test("armed undos, next stages, sign-ins, delegations and grants that may have begun all end", async (t) => {
+test("armed undos, next stages, sign-ins, delegations, access reviews and grants that may have begun all end", async (t) => {
   const { store, reset } = await restored(t);
   const done = { state: "done", endedAt: now, execution } as const;
   const armed = sampleRequest({ ...done, id: requestId("1"), autoUndo: { state: "armed", left: {} as never } });
@@ -137,6 +138,8 @@ test("armed undos, next stages, sign-ins, delegations and grants that may have b
       await tx.jobs.put({ id: `${kind}:${request.id}`, kind, request: request.id, dueAt: now });
     }
     await tx.links.insert({ id: "l1", account, link, endedAt: null, revision: 1 } as never);
+    const terms = { id: "ar-1", reviewers: "leads", until: now, unanswered: "revoke", channelId: "C2" };
+    await tx.settings.set("campaign", { ...terms, by: { ...requester }, state: "open", items: [], gaps: [] });
     await tx.signIns.insert(signIn as never);
     await tx.delegations.insert(lent as never);
     await tx.grants.insert(sampleGrant({ id: requestId("3") }));
@@ -151,6 +154,7 @@ test("armed undos, next stages, sign-ins, delegations and grants that may have b
     [now],
   );
   assert.deepEqual([await store.signIns.byLink("l"), await store.delegations.inForce(now)], [null, []]);
+  assert.equal(textAt(await store.settings.get("campaign"), "state"), "over");
   const grants = await Promise.all(["3", "4"].map((id) => store.grants.get(requestId(id))));
   assert.deepEqual(
     grants.map((one) => one?.state),

@@ -5,6 +5,8 @@ import { readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";
+import { checkChanges } from "../../src/cli/doctor/changes.ts";
+import { readConfig } from "../../src/cli/settings.ts";
 import { runCli } from "../cli/capture.ts";
 import { assertClearedEverywhere, assertReportedEverywhere, captureLog } from "../support/blocked-changes.ts";
 import {
@@ -19,6 +21,7 @@ import {
   waitForCardText,
 } from "../support/chat.ts";
 import { bindingOf, clusterNamesOf, grantAndApprove, startGrantsEnv } from "../support/grants.ts";
+import { declareIncident, startIncidentTestEnv } from "../support/incidents.ts";
 import { JumpClock } from "../support/jump-clock.ts";
 import { accept, acceptAsPrinted, takeSnapshot } from "../support/restore.ts";
 import {
@@ -192,4 +195,29 @@ test("Guarantee (access): A grant ends while a restore waits to be accepted, and
   await withFastTime(clock, testEnv.slack.waitUntil(isGone, "the end of the grant", 30_000));
   await acceptAsPrinted(testEnv, "restore");
   assert.match(JSON.stringify(await bot.handOverKubeconfig(token as never, ana)), /"no-token"/);
+});
+
+test("a backup without its keys needs them accepted first, and its incident relaxes nothing any more", async (t) => {
+  const testEnv = await startIncidentTestEnv(t);
+  const { id } = await declareIncident(testEnv, "checkout is failing");
+  await sendCommand(testEnv, ana, `incident severity ${id} P1`);
+  await stop(testEnv);
+  const severityBy = async () =>
+    (await withStore(testEnv.directory, (store) => store.incidents.get(id)))?.severityBy.kind;
+  assert.equal(await severityBy(), "person");
+  const backup = [join(testEnv.directory, "backup"), "--config", testEnv.configFile];
+  assert.equal((await runCli(["backup", ...backup])).code, 0);
+  rmSync(join(testEnv.directory, "data"), { recursive: true });
+  assert.equal((await runCli(["restore", ...backup])).code, 0);
+  const [finding] = await checkChanges({ config: readConfig(testEnv.configFile), database: null, bot: null } as never);
+  assert.match(`${finding?.saw} ${finding?.fix}`, /^All changes are refused: the store was restored.*accept restore/);
+  assert.match(await acceptAsPrinted(testEnv, "restore"), /^refused: Keys are missing/);
+  assert.match(await acceptAsPrinted(testEnv, "keys"), /^Accepted new keys/);
+  assert.match(await accept(testEnv), /was signed with key/);
+  assert.match(await acceptAsPrinted(testEnv, "restore"), /^Accepted the restore/);
+  await testEnv.start();
+  assert.doesNotMatch(await sendCommand(testEnv, ana, scale), /All changes are refused/);
+  await stop(testEnv);
+  assert.equal(await severityBy(), "proposed");
+  assert.equal((await runCli(["audit", "verify", "--config", testEnv.configFile])).code, 0);
 });
