@@ -154,16 +154,22 @@ async function ended(recorder: Recorder, names: readonly string[]): Promise<numb
   return open.length;
 }
 
-/** Asked, and told what became of it; asked again where Slack itself says that it did not arrive, or cannot say, and nobody answers. */
+/** A replica that gets no CPU holds the log's lock for longer than the other one waits. */
+const notStored = /Nothing was changed: the bot can't use its database .*lock timeout/;
+
+/** Asks again where the bot says that it stored nothing, or where Slack can't say that it arrived and nobody answers. */
 async function answered(recorder: Recorder, who: string, words: string): Promise<void> {
   const { slack } = recorder.testEnv;
-  const before = slack.ephemerals(who).length;
+  let before = slack.ephemerals(who).length;
   for (let tries = 1; tries <= 50; tries += 1) {
     const end = await recorder.command(who, words);
     const waitsMs = end === "ok" ? 30_000 : end === "unknown" ? 6_000 : 200;
     const answer = slack.waitUntil(() => slack.ephemerals(who)[before], `an answer to ${words}`, waitsMs);
-    if ((await answer.catch(() => null)) !== null) return;
-    if (end === "ok") break;
+    const told = await answer.catch(() => null);
+    if (told === null && end === "ok") break;
+    if (told === null) continue;
+    if (!notStored.test(told.text)) return;
+    before += 1;
   }
   throw new Error(`nobody answered ${words}, seed ${seed}, kept in ${saveHistory(await recorder.unfinished())}`);
 }
