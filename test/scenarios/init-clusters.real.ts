@@ -140,11 +140,9 @@ test("init with two clusters behind one address", async (t) => {
   await t.test(
     "the chart goes into any namespace, for the nodes' platform, and a missing StorageClass is named",
     async () => {
+      await first.shell("kubectl label nodes --all --overwrite kubernetes.io/arch=arm64");
       const out = await first.follow(`${inPod} --namespace platform-tools`);
-      const arch = await output(
-        east.kubectl("admin", "get", "nodes", "-o", "jsonpath={.items[0].metadata.labels.kubernetes\\.io/arch}"),
-      );
-      assert.ok(out.includes(`docker build --platform linux/${arch} `), out);
+      assert.match(out, /docker build --platform linux\/arm64 /);
       assert.match(out, /no default StorageClass/);
       const image = await output(
         east.kubectl("admin", "-n", "platform-tools", "get", "deployment/countersign", "-o", "jsonpath={..image}"),
