@@ -144,6 +144,12 @@ export const benchmarks: readonly Benchmark[] = [
     load: async () => (await import("./long-record.ts")).measure,
   },
   {
+    name: "backup",
+    guards: ["backup.peak-memory"],
+    summary: "memory and CPU of backup and restore with a million audit entries, against a tenth of them",
+    load: async () => (await import("./backup.ts")).measure,
+  },
+  {
     name: "job-rate",
     summary: "jobs put and done by way of BullMQ, on Redis and on PostgreSQL, against BullMQ alone",
     load: async () => (await import("./job-rate.ts")).measure,
