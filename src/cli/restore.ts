@@ -2,6 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { acceptCommand } from "../core/files/accept-command.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { errorMessage } from "../core/text/error-message.ts";
 import { counted } from "../core/text/plural.ts";
@@ -96,9 +97,8 @@ async function restoreFrom(into: Installation, input: Rereadable): Promise<numbe
     process.stderr.write(problem(says, "Fix that, then restore again."));
     return 1;
   }
-  process.stdout.write(
-    `${keys}The bot refuses all changes until you accept this. See what is lost: countersign accept\n`,
-  );
+  const next = `The bot refuses all changes until you accept this. See what is lost: ${acceptCommand("")}`;
+  process.stdout.write(`${keys}${next}\n`);
   return 0;
 }
 

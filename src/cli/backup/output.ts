@@ -1,6 +1,6 @@
 // Writes a backup to the standard output, a file or a directory. A file gets its name only when it is whole.
 import { randomBytes } from "node:crypto";
-import { createReadStream } from "node:fs";
+import { createReadStream, existsSync } from "node:fs";
 import { mkdir, readdir, rename, rm, stat, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { flushToDisk } from "../../core/files/flush.ts";
@@ -34,6 +34,8 @@ export async function toStandardOutput(bytes: AsyncIterable<Buffer> | Iterable<B
 }
 
 export async function toFile(file: string, take: Take): Promise<Written> {
+  if (!existsSync(dirname(file)))
+    throw new BackupRefused(`The directory ${dirname(file)} does not exist.`, "Create it, or use --to-directory DIR.");
   if (!(await mayReplace(file)))
     throw new BackupRefused(`${file} exists, and is not a backup.`, "Name another file, or use --to-directory DIR.");
   return byDraft(dirname(file), take, () => file);

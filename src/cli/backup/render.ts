@@ -1,4 +1,5 @@
 // The texts of `backup` and `restore`.
+import { acceptCommand } from "../../core/files/accept-command.ts";
 import { type KeyName, keyNames } from "../../core/files/lost-keys.ts";
 import { counted } from "../../core/text/plural.ts";
 import { BackupRefused } from "../../store/backup/format.ts";
@@ -27,10 +28,11 @@ export const keysLeftOutText = `These keys are not in the backup. Keep them apar
 
 export function keyProblemsText(folder: string, { missing, different }: KeyProblems): string {
   if (missing.length + different.length === 0) return `The keys in ${folder} fit the backup.\n`;
+  const lost = ["keys", ...missing, ...different, ...(different.length === 0 ? [] : ["--replace"])].join(" ");
   return [
     missing.length === 0 ? "" : `These keys are missing in ${folder}:\n${keyLines(missing)}`,
     different.length === 0 ? "" : `These keys in ${folder} are not those of the backup:\n${keyLines(different)}`,
-    "Put the backup's keys there before you start the bot. If they are lost: countersign accept\n",
+    `Put the backup's keys there before you start the bot. If they are lost: ${acceptCommand(lost)}\n`,
   ].join("");
 }
 

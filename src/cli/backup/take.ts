@@ -6,6 +6,7 @@ import { directoryCheckpointStore } from "../../audit/checkpoint-store.ts";
 import { verifierFrom } from "../../audit/files.ts";
 import { vkeyOf } from "../../audit/note.ts";
 import type { Config } from "../../core/config/config.ts";
+import { acceptCommand } from "../../core/files/accept-command.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { BackupRefused, backupBytes, type Header, type Item } from "../../store/backup/format.ts";
 import { isBackedUp } from "../../store/backup/restored-rows.ts";
@@ -33,7 +34,7 @@ export type WriteBytes = (bytes: AsyncIterable<Buffer>) => Promise<void>;
 const unverified = (why: string): BackupRefused =>
   new BackupRefused(
     `No backup was taken, because the audit log does not verify. ${why}`,
-    "For the details: countersign audit verify. After a restore, accept it first: countersign accept",
+    `For the details: countersign audit verify. After a restore, accept it first: ${acceptCommand("")}`,
   );
 
 export async function takeBackup(of: Installation, write: WriteBytes): Promise<Checked> {

@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { randomBytes } from "node:crypto";
 import { type TestContext, test } from "node:test";
 import { freshDatabase, serverUrl, sql, storeAt } from "../../postgres/fresh.ts";
+import { releases } from "../../released/releases.ts";
 import { entriesOf, restoredOf, testMove, testStore } from "./contract.ts";
-import { type Installation, installation } from "./installation.ts";
+import { copyKeys, type Installation, installation, unpackDemo } from "./installation.ts";
 
 const at = (t: TestContext, url: string): Installation =>
   installation(t, { url, open: (directory) => storeAt(t, url, { directory }), rows: (text) => sql(url, text) });
@@ -55,3 +56,16 @@ test("tables of a newer version, or of another program, are not replaced", async
   for (const one of [here, other])
     assert.match((await one.run("restore", file)).err, /tables of a newer version of Countersign, or of another/);
 });
+
+for (const release of releases)
+  test(`${release.name}: its store goes into PostgreSQL and out again in its own version`, async (t) => {
+    const [old, here, back] = [installation(t), await onPostgres(t), installation(t)];
+    unpackDemo(release, old);
+    copyKeys(old, here);
+    await here.ok("restore", await old.backUp());
+    await back.ok("restore", await here.backUp());
+    for (const text of ["SELECT name FROM migrations ORDER BY name", "SELECT * FROM requests ORDER BY id"])
+      assert.deepEqual(await back.rows(text), await old.rows(text));
+    await (await here.open()).close();
+    assert.match(await here.ok("audit", "verify"), new RegExp(`${await entriesOf(old)} entries are intact`));
+  });

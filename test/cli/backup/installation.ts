@@ -1,5 +1,6 @@
 // An installation's directories and store for the tests of `backup` and `restore`, on SQLite or PostgreSQL.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -101,6 +102,12 @@ export function rowsIn(file: string, sql: string): readonly Record<string, unkno
 
 export function copyKeys(from: Pick<Installation, "data">, to: Pick<Installation, "data">): void {
   cpSync(join(from.data, "keys"), join(to.data, "keys"), { recursive: true });
+}
+
+/** The data directory and the checkpoints that a past release saved. */
+export function unpackDemo(release: { readonly directory: string }, { directory }: Installation): void {
+  const saved = [join(release.directory, "demo.tar.gz"), ".countersign/data", ".countersign/checkpoints"];
+  execFileSync("tar", ["-C", directory, "--strip-components=1", "-xzf", ...saved]);
 }
 
 /** Each file below the directory with its hash. Without those that SQLite makes for a reader or a lock. */

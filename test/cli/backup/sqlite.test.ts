@@ -59,6 +59,7 @@ test("wrong arguments are a usage error, and a missing store or file is named", 
   for (const line of ["backup", "backup a b", "backup a --keep 2", "backup --to-directory d --keep 0", "restore"])
     assert.equal((await here.run(...line.split(" "))).code, 2, line);
   assert.match((await here.run("backup", join(here.directory, "a"))).err, /No store found in /);
+  assert.match((await here.run("backup", join(here.data, "a"))).err, /The directory .*data does not exist/);
   assert.match((await here.run("restore", "nothing.backup")).err, /nothing\.backup is not a file/);
 });
 
@@ -124,8 +125,11 @@ test("after a lost volume, the store that the bot began there is replaced, and t
   copyKeys(fresh, here);
   const store = await here.open();
   await store.transact((tx) => tx.audit.append(sampleEvent())).finally(() => store.close());
-  assert.match(await here.ok("restore", file), /are not those of the backup:\n {2}requests\.key.*\n {2}audit\.pem/);
-  assert.equal(await entriesOf(here), 2);
+  const said = await here.ok("restore", file);
+  assert.match(said, /are not those of the backup:\n {2}requests\.key.*\n {2}audit\.pem/);
+  await here.ok(...(/If they are lost: countersign (.*)/.exec(said)?.[1] ?? "").split(" "));
+  await (await here.open()).close();
+  assert.equal((await restoredOf(here))?.entries, 2);
 });
 
 test("a backup from before a new signing key is the installation's own", async (t) => {
