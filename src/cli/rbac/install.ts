@@ -1,11 +1,11 @@
 // Says how an RBAC manifest is installed: by Helm in the cluster that the bot runs in, and by kubectl elsewhere.
 
-import { adminPlaceholder } from "../init/cluster-setup.ts";
-import { chartOf, readBuild } from "../init/image.ts";
 import type { ClusterConfig } from "../../core/config/config.ts";
 import { textAt } from "../../core/json/json.ts";
 import { botNamespaceOf } from "../../core/kube/installation.ts";
 import type { RbacInput } from "../../kubernetes/rbac.ts";
+import { adminPlaceholder } from "../init/cluster-setup.ts";
+import { chartOf, readBuild } from "../init/image.ts";
 import { shellWord } from "../output.ts";
 import type { RbacOptions } from "./options.ts";
 import { rbacFileName, type SavedRbac } from "./saved.ts";
