@@ -55,6 +55,8 @@ export interface LocalSlackOptions {
 }
 
 export interface AppChange {
+  /** As after a reinstall: the old token gets `invalid_auth`. `LocalSlack.botToken` stays the first one. */
+  readonly botToken?: string;
   /** All bot scopes the app has; leave one out to see `missing_scope`. */
   readonly scopes?: readonly string[];
   readonly installed?: boolean;
