@@ -95,7 +95,7 @@ async function buildMissing(settings: BuildSettings, names: readonly ComponentNa
 
 // -mod=readonly: what go.mod and go.sum pin is what is built, or the build fails.
 // -gcflags: tests use these programs lightly, so a quick build counts for more than inlining or debug data.
-const buildFlags = ["-mod=readonly", "-trimpath", "-buildvcs=false", "-gcflags=all=-l -dwarf=false"];
+export const buildFlags = ["-mod=readonly", "-trimpath", "-buildvcs=false", "-gcflags=all=-l -dwarf=false"];
 
 async function build(place: Place, toolchain: Toolchain, settings: BuildSettings): Promise<void> {
   const { component, path } = place;

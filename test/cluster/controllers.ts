@@ -3,6 +3,7 @@ import { execFile } from "node:child_process";
 import { cp, glob, mkdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
+import { buildFlags } from "./build.ts";
 import { directoryOfModule } from "./operator-crds.ts";
 
 export const externalSecretsSource = ["controllers/source", "github.com/external-secrets/external-secrets"] as const;
@@ -28,7 +29,8 @@ export async function buildControllers(directory: string): Promise<void> {
   for (const name of ["cert-manager", "external-secrets"]) {
     const began = performance.now();
     process.stderr.write(`test bed: building ${name} …\n`);
-    const flags = ["-p=1", "-mod=readonly", "-trimpath", "-buildvcs=false", "-ldflags=-s -w"];
+    // With other flags than the control plane's, Go would compile the Kubernetes libraries again.
+    const flags = [...buildFlags, "-ldflags=-s -w"];
     await promisify(execFile)("go", ["build", ...flags, "-o", `bin/${name}`, `./${name}`], {
       cwd: directory,
       env: { ...process.env, CGO_ENABLED: "0", GOTOOLCHAIN: "local", GOWORK: "off" },
