@@ -71,6 +71,16 @@ test("an admin's context that an earlier release guessed is checked too", async 
   assert.deepEqual(contextsIn((await init(["--add", "rbac", "--overwrite"])).out), ["admin"]);
 });
 
+test("after a name has passed to another cluster, its rights are not sent to the former one", async (t) => {
+  const { init, read, path } = await startInitEnv(t, { oneAddress: true });
+  await init(machine);
+  writeFileSync(path("countersign.yaml"), read("countersign.yaml").replace("context: bot", "context: other-bot"));
+  writeFileSync(path("rbac-production.yaml"), `# older\n${read("rbac-production.yaml")}`);
+  const { out } = await init(["--add", "rbac", "--overwrite"]);
+  assert.deepEqual(contextsIn(out), ["ADMIN_CONTEXT"]);
+  assert.match(out, /rbac-production\.yaml was written for another cluster/);
+});
+
 const botOf = (namespace: string): JsonObject[] => [
   { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } },
   {

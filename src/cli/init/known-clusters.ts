@@ -2,7 +2,7 @@
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import type { KubeContext } from "../../integrations/kubernetes/contexts.ts";
 import { type Fingerprint, isSameCluster } from "../../integrations/kubernetes/survey/fingerprint.ts";
-import { adminPlaceholder, setupOf } from "./cluster-setup.ts";
+import { adminPlaceholder, rbacFileOf, setupOf } from "./cluster-setup.ts";
 import { contextsIn, onlyFileOf, surveyAsKubectl, surveyWithoutPlugin } from "./contexts.ts";
 import { type Admin, beside, type ClusterSetup, type Draft, type KnownCluster } from "./draft.ts";
 import { otherBotIn } from "./other-bots.ts";
@@ -86,11 +86,19 @@ async function askAgain(run: Run, cluster: Json, setup: ClusterSetup | null): Pr
   );
   const ask = async () =>
     picked ? surveyAsKubectl(run, picked) : own?.signIn.kind === "static" ? surveyWithoutPlugin(own, own.file) : null;
-  const fingerprint = saved ?? (await ask().catch(() => null))?.fingerprint ?? null;
-  const admin =
-    setup && fingerprint && (await findAdmin(run, fingerprint, { server: setup.server, name: setup.context }));
+  const answered = saved !== null && isAdminsOwn ? null : ((await ask().catch(() => null))?.fingerprint ?? null);
+  const wanted = saved ?? answered;
+  const found = setup && wanted && (await findAdmin(run, wanted, { server: setup.server, name: setup.context }));
+  const ofFile = found?.survey.fingerprint ?? wanted;
+  // The file goes by the name, which the configuration may have given to another cluster since.
+  const isOther = ofFile !== null && answered !== null && isSameCluster(ofFile, answered) === false;
+  if (isOther)
+    run.questions.warn(
+      `${rbacFileOf(run.draft, textAt(cluster, "name"))} was written for another cluster than the one that has this name now. If you renamed clusters, rename their files too, and run init again.`,
+    );
+  const admin = isOther ? null : found;
   return {
-    fingerprint: admin?.survey.fingerprint ?? fingerprint,
+    fingerprint: isOther ? answered : ofFile,
     route: (own ?? picked)?.route ?? null,
     admin,
     contexts: [own?.name, admin?.context].flatMap((name) => name ?? []),
