@@ -80,6 +80,10 @@ export const rbac: CliRun = async (argv, env) => {
   if (Object.keys(saved).length > 0) process.stderr.write(`Flags that are not given are as ${file} has saved them.\n`);
   else if (readText(file) === "")
     process.stderr.write(`${file} is empty, so the flags that it had saved are lost. Use --write in place of “>”.\n`);
+  else if (values.write === true)
+    process.stderr.write(
+      `No flags are saved in ${file}. If the installed RBAC was printed with flags such as --namespaces, give them again, or the rights get wider.\n`,
+    );
   const bot: BotAccount = {
     kind: "ServiceAccount",
     namespace: botNamespaceOf(config.installation),

@@ -43,6 +43,7 @@ test("with nothing saved and no cluster to ask, it asks for the flag", async (t)
   assert.match(err, /Add --constrained for 1\.36 and later/);
   const first = await rbac("--constrained", "--bot", "a/b", "--write");
   assert.match(first.out, /--kube-context ADMIN_CONTEXT /);
+  assert.match(first.err, /No flags are saved in .* or the rights get wider/);
   assert.match(first.err, /If the cluster has another bot, this would take its rights away/);
   assert.match((await rbac()).out, /^# Who: the service account a\/b\.[\s\S]*\(constrained\)/m);
 });
