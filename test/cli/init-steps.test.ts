@@ -53,6 +53,13 @@ test("a self-built image has the commit in its tag, and a newer program builds a
   await assert.rejects(initOf(built("0.2.0", "a"), ["--add", "rbac"]), /has an image of version 0\.10\.0/);
 });
 
+test("the tag of a pre-release moves on too", async (t) => {
+  const { initOf, yaml } = await withBuilds(t);
+  await initOf(built("0.3.0-rc.1", "a"), pod);
+  await initOf(built("0.3.0", "b"), ["--add", "rbac"]);
+  assert.equal(yaml("values.yaml").image.tag, "0.3.0-bbbbbbbbbbbb");
+});
+
 test("a tag that the admin chose stays", async (t) => {
   const { initOf, path, read } = await withBuilds(t);
   await initOf(built("0.2.0", "a"), pod);

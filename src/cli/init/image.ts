@@ -41,7 +41,7 @@ export async function chooseImage(questions: Questions, draft: Draft, build: Bui
     draft.buildsImage = config.isNew || repository !== image("repository");
     values.set(["image", "repository"], repository);
   }
-  const builtFrom = /^(\d+\.\d+\.\d+)-[0-9a-f]{12}/.exec(image("tag"))?.[1];
+  const builtFrom = /^(\d+\.\d+\.\d+)(?:-[\w.-]+)?-[0-9a-f]{12}/.exec(image("tag"))?.[1];
   if (image("repository") === "" || image("digest") !== "" || (image("tag") !== "" && builtFrom === undefined)) {
     draft.buildsImage = false;
     return;
