@@ -25,7 +25,9 @@ steps:
                     [ "${#new}" -eq 64 ]
                     run=$(printf %s "{{run}}" | base64)
                     account=/var/run/secrets/kubernetes.io/serviceaccount
-                    api="https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT/api/v1"
+                    host=$KUBERNETES_SERVICE_HOST
+                    case $host in *:*) host="[$host]" ;; esac # IPv6
+                    api="https://$host:$KUBERNETES_SERVICE_PORT/api/v1"
                     curl -fsS -o /dev/null --cacert "$account/ca.crt" -H "Authorization: Bearer $(cat "$account/token")" \
                       -X PATCH -H "Content-Type: application/json-patch+json" --data-binary @- \
                       "$api/namespaces/$(cat "$account/namespace")/secrets/orders-db-app" <<END
@@ -51,7 +53,9 @@ steps:
                     - |
                       run=$(printf %s "{{run}}" | base64)
                       account=/var/run/secrets/kubernetes.io/serviceaccount
-                      api="https://$KUBERNETES_SERVICE_HOST:$KUBERNETES_SERVICE_PORT/api/v1"
+                      host=$KUBERNETES_SERVICE_HOST
+                      case $host in *:*) host="[$host]" ;; esac # IPv6
+                      api="https://$host:$KUBERNETES_SERVICE_PORT/api/v1"
                       curl -fsS -o /dev/null --cacert "$account/ca.crt" -H "Authorization: Bearer $(cat "$account/token")" \
                         -X PATCH -H "Content-Type: application/json-patch+json" --data-binary @- \
                         "$api/namespaces/$(cat "$account/namespace")/secrets/orders-db-app" <<END

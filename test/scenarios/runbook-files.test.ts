@@ -1,5 +1,6 @@
 // Tests that a changed runbook file takes effect only after approval, as the configuration file does.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
@@ -30,4 +31,15 @@ test("Guarantee (policy): A changed runbook file takes effect only after its dif
     await sendCommand(testEnv, ana, "policy apply"),
     /backup\.yaml:5: account: There is no account “nobody”/,
   );
+});
+
+test("the shipped pods write the API server's address as a URL in both IP families", () => {
+  const scripts = readFileSync("deploy/runbooks/rotate-password.yaml", "utf8").match(/host=\$KUBE[\s\S]*?api=.*/g);
+  const addresses = (KUBERNETES_SERVICE_HOST: string) =>
+    scripts?.map((lines) => {
+      const env = { KUBERNETES_SERVICE_HOST, KUBERNETES_SERVICE_PORT: "443" };
+      return execFileSync("/bin/sh", ["-euc", `${lines}\nprintf %s "$api"`], { env, encoding: "utf8" });
+    });
+  assert.deepEqual(addresses("10.96.0.1"), Array(2).fill("https://10.96.0.1:443/api/v1"));
+  assert.deepEqual(addresses("fd00::1"), Array(2).fill("https://[fd00::1]:443/api/v1"));
 });
