@@ -25,7 +25,7 @@ export interface ContinuityInput {
   readonly keyId: Json | null;
   /** The checkpoint store's last checkpoint. */
   readonly note: string | null;
-  /** A restore waits to be accepted. Its backup may be older than the log's first checkpoint. */
+  /** A restore waits to be accepted. Its backup may be older than the log's first checkpoint, or than its last key. */
   readonly isRestoring?: boolean;
 }
 
@@ -40,9 +40,7 @@ export async function findCheckpoint({
   const mine = `${signer.name}+${signer.id}`;
   if (keyId !== null && keyId !== mine) {
     const why = `the audit log was signed with key ${String(keyId)}, but the bot's key is ${mine}`;
-    // This key can't verify the checkpoint, and its size is believed only to refuse more.
-    const size = Number(note?.split("\n")[1]);
-    return { kind: "forked", why, ...(note !== null && size > tree.size && { loss: lossOf(why, note, size) }) };
+    return forkedByKey(why, note, tree.size);
   }
   if (note === null)
     return keyId === null
@@ -55,6 +53,7 @@ export async function findCheckpoint({
   if (opened.kind === "bad") {
     const isOthers = keyId === null || openNote(note, signer).kind === "unsigned";
     const why = `the last checkpoint in the external checkpoint store is invalid: ${opened.why}`;
+    if (isOthers && isRestoring === true) return forkedByKey(why, note, tree.size);
     return { kind: isOthers ? "another" : "forked", why };
   }
   const why = await describeFork(tree, opened.checkpoint);
@@ -65,6 +64,12 @@ export async function findCheckpoint({
 }
 
 const lossOf = (why: string, note: string, signed: number): LogLoss => ({ why, signed, key: hash("sha256", note) });
+
+/** The bot's key can't verify the checkpoint, so its size is believed only to refuse more. */
+function forkedByKey(why: string, note: string | null, entries: number): LogMismatch {
+  const size = Number(note?.split("\n")[1]);
+  return { kind: "forked", why, ...(note !== null && size > entries && { loss: lossOf(why, note, size) }) };
+}
 
 export function isLogMismatch(found: Checkpoint | null | LogMismatch): found is LogMismatch {
   return found !== null && "why" in found;

@@ -145,6 +145,23 @@ test("a backup from before a new signing key is the installation's own", async (
   await here.ok("restore", file);
 });
 
+test("a backup is restored with its own keys, although a later key has signed the checkpoints", async (t) => {
+  const [here, saved] = [installation(t), installation(t)];
+  await here.live(2);
+  const file = await here.backUp();
+  copyKeys(here, saved);
+  rmSync(join(here.data, "keys", "audit.pem"));
+  setPublicHalfAside(join(here.data, "keys"), 0);
+  await directoryCheckpointStore(here.checkpoints).abandon(0);
+  await here.live(3);
+  copyKeys(saved, here);
+  assert.match(await here.ok("restore", file), /fit the backup/);
+  const waiting = await here.ok("accept");
+  assert.match(waiting, /at least 3 audit log entries.*it is not signed by/s);
+  await here.ok("accept", "restore", /accept restore (\w+)/.exec(waiting)?.[1] ?? "");
+  assert.match(await here.ok("audit", "verify"), /entries are intact/);
+});
+
 test("no checkpoint is added where those that exist are of another history", async (t) => {
   const here = installation(t);
   await here.live(2);
