@@ -1,8 +1,9 @@
 // `countersign restore`: checks a whole backup, then replaces the store with it and adds the checkpoints that are missing.
 import { randomBytes } from "node:crypto";
-import { mkdirSync, statSync } from "node:fs";
+import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { acceptCommand } from "../core/files/accept-command.ts";
+import { isRootInForeignDirectory } from "../core/files/foreign-directory.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { errorMessage } from "../core/text/error-message.ts";
 import { counted } from "../core/text/plural.ts";
@@ -65,7 +66,7 @@ async function requireUsableStore({ config, database }: Installation): Promise<v
 /** No bot can start on the directory's store while the lock is held. */
 function lockAsBot(directory: string): { close(): void } {
   mkdirSync(directory, { recursive: true, mode: 0o700 });
-  if (process.getuid?.() === 0 && statSync(directory).uid !== 0)
+  if (isRootInForeignDirectory(directory))
     throw new BackupRefused(
       `${directory} belongs to another user, who could not open a store that root wrote.`,
       "Run this command as the bot's user.",

@@ -1,7 +1,9 @@
 // `countersign accept`: prints what waits for an admin's decision, or accepts one thing by its exact value.
 
+import { existsSync } from "node:fs";
 import { findBot } from "../../app/server/control-client.ts";
 import { acceptCommand } from "../../core/files/accept-command.ts";
+import { isRootInForeignDirectory } from "../../core/files/foreign-directory.ts";
 import { redact } from "../../core/secrets/secrets.ts";
 import { parseOptions } from "../../core/text/cli-options.ts";
 import { hasStore, isInUse } from "../../store/offline.ts";
@@ -41,7 +43,15 @@ export async function answerAccept(argv: readonly string[], given: NodeJS.Proces
   });
   const run = commandOf(positionals, values);
   const env = withPinFlags(given, values);
-  return run(await openContext(configFile(values.config, env), env));
+  const context = await openContext(configFile(values.config, env), env);
+  return (positionals.length === 0 ? null : checkUser(context)) ?? run(context);
+}
+
+/** Where no bot runs, this process makes the keys and the checkpoints' folders. */
+function checkUser({ config: { dataDirectory }, bot }: AcceptContext): Answer | null {
+  if (bot !== null || !existsSync(dataDirectory) || !isRootInForeignDirectory(dataDirectory)) return null;
+  const says = `${dataDirectory} belongs to another user, who could not use the keys and checkpoints that root wrote.`;
+  return { kind: "refused", says, hint: "Run this command as the bot's user." };
 }
 
 /** Throws a usage error before anything is read. */

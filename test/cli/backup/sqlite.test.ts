@@ -1,6 +1,16 @@
 // Tests `backup` and `restore` on SQLite: the contract, the files that they write, and whose backup they take.
 import assert from "node:assert/strict";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import {
+  chownSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
 import { directoryCheckpointStore } from "../../../src/audit/checkpoint-store.ts";
@@ -89,6 +99,24 @@ test("a restore is refused while a bot has the store, and where the store has mo
   writeFileSync(join(here.data, "store.moved"), "db:5432/countersign\n");
   assert.match((await here.run("restore", file)).err, /is in db:5432\/countersign\.\nSet DATABASE_URL/);
   assert.equal(await restoredOf(here), null);
+});
+
+test("root neither restores nor accepts in the directory of another user's stopped bot", async (t) => {
+  const here = installation(t);
+  await here.live(2);
+  const file = await here.backUp();
+  const [, id = ""] = /accept restore (\w+)/.exec(await here.ok("restore", file).then(() => here.ok("accept"))) ?? [];
+  if (process.getuid?.() === 0) chownSync(here.data, 65532, 65532);
+  else t.mock.method(process as { getuid(): number }, "getuid", () => 0);
+  const before = filesIn(here.directory);
+  for (const argv of [
+    ["restore", file],
+    ["accept", "restore", id],
+    ["accept", "keys", "audit.pem", "--replace"],
+  ])
+    assert.match((await here.run(...argv)).err, /belongs to another user.*as the bot's user/s, argv.join(" "));
+  assert.deepEqual(filesIn(here.directory), before);
+  assert.match(await here.ok("accept"), /accept restore/);
 });
 
 test("the replaced store is kept, and so is one that is no database any more", async (t) => {
