@@ -3,7 +3,14 @@
 import { existsSync, renameSync } from "node:fs";
 import { join } from "node:path";
 import { acceptCommand } from "../../core/files/accept-command.ts";
-import { acceptKeysFile, acceptKeysLine, costOfNewKeys, type KeyName, keyNames } from "../../core/files/lost-keys.ts";
+import {
+  acceptKeysFile,
+  acceptKeysLine,
+  costOfNewKeys,
+  type KeyName,
+  keyNames,
+  missingKeys,
+} from "../../core/files/lost-keys.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { UsageError } from "../args.ts";
@@ -42,14 +49,16 @@ interface Named {
   readonly replaces: boolean;
 }
 
-function checkNamed({ bot, isStarting }: AcceptContext, { names, waiting, replaces }: Named): Answer | null {
+function checkNamed({ config, bot, isStarting }: AcceptContext, { names, waiting, replaces }: Named): Answer | null {
   if (replaces && (bot !== null || isStarting)) {
     const hint = "Stop the bot first. In the chart: maintenance.enabled=true";
     return { kind: "refused", says: "A running bot would go on with the old keys.", hint };
   }
   const left = waiting.filter((name) => !names.includes(name));
   if (left.length > 0) return notWaiting(`The store also needs ${left.join(", ")}: put that back, or name it too.`);
-  const intact = names.filter((name) => !waiting.includes(name));
+  // A store without requests can do without one of the keys, and `restore` names it all the same.
+  const missing = missingKeys(config.dataDirectory, names);
+  const intact = names.filter((name) => !waiting.includes(name) && !missing.includes(name));
   if (replaces || intact.length === 0) return null;
   const hint = `To replace it all the same: ${acceptCommand(`keys ${names.join(" ")} --replace`)}`;
   return { kind: "refused", says: `The store has no problem with ${intact.join(", ")}.`, hint };

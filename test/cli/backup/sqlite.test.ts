@@ -148,7 +148,9 @@ test("after a lost volume, the store that the bot began there is replaced, and t
   for (const one of [here, fresh]) await one.live(2);
   const file = await here.backUp();
   rmSync(here.data, { recursive: true });
-  assert.match(await here.ok("restore", file), /These keys are missing in .*requests\.key.*audit\.pem/s);
+  const without = await here.ok("restore", file);
+  assert.match(without, /These keys are missing in .*requests\.key.*audit\.pem/s);
+  await here.ok(...(/If they are lost: countersign (.*)/.exec(without)?.[1] ?? "").split(" "));
   rmSync(here.data, { recursive: true });
   copyKeys(fresh, here);
   const store = await here.open();
