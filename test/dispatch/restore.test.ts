@@ -227,5 +227,7 @@ test("in a pod, the command is given for kubectl exec, and for the maintenance p
   assert.equal(acceptCommand("log 12", pod), exec("ops-bot"));
   assert.ok(acceptCommandWhileDown("log 12", pod).startsWith(`\`${exec("ops-bot-maintenance")}\` with`));
   assert.equal(acceptCommand("log 12", podOf("ops-bot-maintenance-7d4b9c6f5d-x2k8q")), exec("ops-bot-maintenance"));
+  const ofBackup = { KUBERNETES_SERVICE_HOST: "10.0.0.1", HOSTNAME: "countersign-backup-29950757-x2k8q" };
+  assert.match(acceptCommand("", findOwnPod(ofBackup, programInImage, `${file}.none`)), /deployment\/countersign -- /);
   assert.equal(acceptCommand("log 12", podOf("ci-7d4b9c6f5d-x2k8q", "/home/ci/cli.js")), "countersign accept log 12");
 });

@@ -7,8 +7,9 @@ const namespaceFile = "/var/run/secrets/kubernetes.io/serviceaccount/namespace";
 /** `program` is the path of the running script. */
 export function findOwnPod(env: NodeJS.ProcessEnv, program: string | undefined, file = namespaceFile): OwnPod | null {
   if (!env.KUBERNETES_SERVICE_HOST || program !== programInImage) return null;
+  // A backup's pod has no service account, and its name does not tell the bot's.
+  if (!existsSync(file)) return { namespace: "NAMESPACE", deployment: "countersign", isMaintenance: false };
   // A Deployment's pod is called DEPLOYMENT-HASH-SUFFIX.
   const [, deployment = "countersign", maintenance] = /^(.+?)(-maintenance)?-\w+-\w{5}$/.exec(env.HOSTNAME ?? "") ?? [];
-  const namespace = existsSync(file) ? readFileSync(file, "utf8").trim() : "NAMESPACE";
-  return { namespace, deployment, isMaintenance: maintenance !== undefined };
+  return { namespace: readFileSync(file, "utf8").trim(), deployment, isMaintenance: maintenance !== undefined };
 }
