@@ -43,6 +43,11 @@ export async function chooseImage(questions: Questions, draft: Draft, build: Bui
   }
   const builtFrom = /^(\d+\.\d+\.\d+)(?:-[\w.-]+)?-[0-9a-f]{12}/.exec(image("tag"))?.[1];
   if (image("repository") === "" || image("digest") !== "" || (image("tag") !== "" && builtFrom === undefined)) {
+    const pinned = image("digest") || image("tag");
+    if (pinned !== "")
+      questions.warn(
+        `${values.file} pins the image to ${pinned}. The chart needs an image of version ${build.version}.`,
+      );
     draft.buildsImage = false;
     return;
   }
