@@ -40,7 +40,7 @@ incidents:
     tokenEnv: ALERT_WEBHOOK_TOKEN
     clusterAliases: { prod-eu-1: production } # for alerts that carry the cloud's name of the cluster
 
-http: { port: 8080, host: 0.0.0.0 } # for Alertmanager's webhook
+http: { port: 8080, host: "::" } # for Alertmanager's webhook
 
 policy:
   timeZone: Europe/Berlin

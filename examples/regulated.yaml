@@ -12,7 +12,7 @@ identity: # docs/operate/sign-in.md
     claims: [email]
   slack: { clientId: "12345.67890" }
 
-http: { port: 8080, host: 0.0.0.0 } # for the sign-in pages
+http: { port: 8080, host: "::" } # for the sign-in pages
 
 clusters:
   - name: production
