@@ -24,7 +24,8 @@ test("no page shows an object that was taken for a text", () => {
 });
 
 test("every command of the command line that the docs show exists", () => {
-  const known = new Set(cliCommands.map(({ name }) => name));
+  // `run` answers these two itself.
+  const known = new Set([...cliCommands.map(({ name }) => name), "version", "--version"]);
   const strange: string[] = [];
   for (const file of written) {
     for (const [, word = ""] of readFileSync(file, "utf8").matchAll(/(?:^|`)countersign ([a-z-]+)/gm)) {
