@@ -27,7 +27,8 @@ export function openSigner({ folder, random, signedBy = null }: SignerFiles): Si
   const listed = parseVkey(
     readOrCreateFile(open, { mode: 0o644, make: () => vkeyFor(privateKey, { random, signedBy }) }),
   );
-  if (listed === null || !isKeyName(listed.name)) throw new Error(`${open} is not a vkey: restore it from the backup`);
+  if (listed === null || !isKeyName(listed.name))
+    throw new Error(`${open} is not a vkey: restore it from the saved keys`);
   if (!createPublicKey(privateKey).equals(listed.publicKey)) {
     throw new Error(`${open} is not the public key of ${secret}: restore both from the same backup`);
   }

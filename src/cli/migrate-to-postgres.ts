@@ -55,7 +55,8 @@ function requireIdleStore(directory: string): void {
 async function verdictOf(config: Config, lines: Lines): Promise<Verdict> {
   const key = join(config.dataDirectory, "keys", "audit.vkey");
   const verifier = await verifierFrom(key);
-  if (verifier === null) throw new Error(`${key} is missing or is not a public key: restore keys/ from the backup.`);
+  if (verifier === null)
+    throw new Error(`${key} is missing or is not a public key: restore keys/ from the saved keys.`);
   return verifyLog({ lines, checkpoints: await checkpointsIn(config.audit.checkpoints), verifier });
 }
 

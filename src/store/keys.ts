@@ -17,7 +17,7 @@ export function loadOrCreateKey(directory: string, name: string, random: RandomB
   const make = (): string => `${Buffer.from(random(keyBytes)).toString("base64")}\n`;
   const key = parse(readOrCreateFile(file, { mode: 0o600, make }));
   if (key !== null) return key;
-  throw new Error(`${file} is not a key of ${keyBytes} bytes: restore the file from the backup`);
+  throw new Error(`${file} is not a key of ${keyBytes} bytes: restore the file from the saved keys`);
 }
 
 /** Makes nothing: null where the file is not there, or does not hold a key. */

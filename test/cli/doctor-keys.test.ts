@@ -51,7 +51,10 @@ for (const name of ["requests.key", "secret-tags.key", "audit.pem"])
     rmSync(key(name));
     const [lost] = await look(directory);
     assert.equal(lost?.saw, `${key(name)} is missing, and the store was written with it.`);
-    assert.match(lost?.fix ?? "", new RegExp(`^Put ${name} back from the backup\\. .*countersign accept keys ${name}`));
+    assert.match(
+      lost?.fix ?? "",
+      new RegExp(`^Put ${name} back from the saved keys\\. .*countersign accept keys ${name}`),
+    );
     const running = await look(directory, {} as CheckContext["bot"]);
     assert.match(running[0]?.fix ?? "", /^The bot still runs with the keys in memory: do not stop it yet/);
   });

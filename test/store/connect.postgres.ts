@@ -107,7 +107,7 @@ test("a replica with other keys than the first one's is refused, and a newer ver
   await (await storeAt(t, url)).close();
   const directory = temporaryDirectory(t);
   const lost =
-    /requests\.key is missing, .* Put requests\.key back from another replica, which has the same keys, or from the backup/;
+    /requests\.key is missing, .* Put requests\.key back from another replica, which has the same keys, or from the saved keys/;
   await assert.rejects(storeAt(t, url, { directory }), lost);
   assert.equal(existsSync(join(directory, "keys")), false, "none is made");
   requestsKey(directory, random);

@@ -36,7 +36,7 @@ test("a lost key is named with what hangs on it, and none is made in its place",
   await assert.rejects(again(), (error: Error) => {
     for (const says of [
       key,
-      "Put requests.key back from the backup",
+      "Put requests.key back from the saved keys",
       "countersign accept keys requests.key",
       "can't be read any more",
     ])

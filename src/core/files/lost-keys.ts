@@ -81,8 +81,10 @@ export function lostText({ directory }: Pick<KeyLocation, "directory">, missing:
 }
 
 export function putBackText(of: KeyLocation, names: readonly KeyName[]): string {
-  const where = of.isShared ? "from another replica, which has the same keys, or from the backup" : "from the backup";
-  const lost = of.isShared ? "Where no replica and no backup has them" : "Without a backup";
+  const where = of.isShared
+    ? "from another replica, which has the same keys, or from the saved keys"
+    : "from the saved keys";
+  const lost = of.isShared ? "If no replica has them and none were saved" : "If none were saved";
   const accept = `run ${acceptKeysCommand(names)}, and start the bot again`;
   return `Put ${names.join(", ")} back ${where}. ${lost}: ${accept}; ${costOfNewKeys(names)}.${formatAcceptanceMismatch(of, names)}`;
 }
