@@ -8,6 +8,7 @@ import { auditCommand } from "../audit/cli.ts";
 import type { AuditCliDefaults } from "../audit/cli-inputs.ts";
 import { linesIn } from "../audit/files.ts";
 import type { Config } from "../core/config/config.ts";
+import { acceptCommand } from "../core/files/accept-command.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { movedTo } from "../store/moved.ts";
 import { hasStore, isInUse, isSnapshot, storedLines } from "../store/offline.ts";
@@ -46,6 +47,8 @@ export const audit: CliRun = async (argv, env) => {
     config === null ? noDefaults : await defaultsOf(config, rest, env),
   );
   (exitCode === 2 ? process.stderr : process.stdout).write(output);
+  if (exitCode === 1 && rest.join(" ") === "verify")
+    process.stderr.write(`A restore that waits to be accepted gives this result too. To check: ${acceptCommand("")}\n`);
   return exitCode;
 };
 

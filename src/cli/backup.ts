@@ -1,6 +1,7 @@
 // `countersign backup`: writes the store and its checkpoints to one file, verifies such a file, or exports the keys.
-import { writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { parseOptions } from "../core/text/cli-options.ts";
+import { BackupRefused } from "../store/backup/format.ts";
 import { readBackup } from "../store/backup/read.ts";
 import { UsageError } from "./args.ts";
 import { checkBackup } from "./backup/check.ts";
@@ -64,10 +65,14 @@ async function verifyFile(file: string): Promise<number> {
 
 async function exportKeys(directory: string, file: string): Promise<number> {
   const secret = keysAsSecret(directory);
+  if (file !== "-" && existsSync(file))
+    throw new BackupRefused(
+      `${file} already exists.`,
+      "Keep it, since older backups may need its keys. Name another file.",
+    );
   if (file === "-") {
     requireRedirection();
     await toStandardOutput([Buffer.from(secret)]);
-    // An existing file may be the only copy of other keys.
   } else writeFileSync(file, secret, { mode: 0o600, flag: "wx", flush: true });
   process.stderr.write(`Wrote the private keys as the Secret ${keysSecretName}. Keep it apart from the backups.\n`);
   return 0;

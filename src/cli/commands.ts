@@ -92,9 +92,9 @@ export const cliCommands: readonly CliCommand[] = [
   },
   {
     name: "restore",
-    usage: `countersign restore FILE [--config FILE] ${pinUsage}`,
+    usage: `countersign restore FILE [--config FILE] ${pinUsage}\ncountersign restore --keys FILE [--config FILE]`,
     summary: "replace the store with a backup",
-    help: "Stop the bot first. FILE may be - for the standard input. The whole file is checked before anything is replaced, and another\ninstallation's backup is refused. The replaced store is kept. Checkpoints are only added, never replaced. Afterwards the bot\nrefuses changes until a person accepts the restore. See docs/operate/backup.md.",
+    help: "Stop the bot first. FILE may be - for the standard input. The whole file is checked before anything is replaced, and another\ninstallation's backup is refused. The replaced store is kept. Checkpoints are only added, never replaced. Afterwards the bot\nrefuses changes until a person accepts the restore. --keys puts back the keys that backup --keys wrote. See docs/operate/backup.md.",
     readsEnvFile: true,
     load: async () => (await import("./restore.ts")).restore,
   },

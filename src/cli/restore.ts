@@ -23,6 +23,7 @@ import { requireOwnBackup } from "./backup/foreign.ts";
 import { openRereadable, type Rereadable } from "./backup/input.ts";
 import { keyProblems } from "./backup/keys.ts";
 import { contentsText, keyProblemsText, printRefused } from "./backup/render.ts";
+import { restoreKeys } from "./backup/restore-keys.ts";
 import { type Installation, placeOf } from "./backup/take.ts";
 import type { CliRun } from "./commands.ts";
 import { namedDatabase } from "./database.ts";
@@ -31,13 +32,21 @@ import { configFile, readConfig } from "./settings.ts";
 import { pinOptions, withPinFlags, withPins } from "./store-pins.ts";
 
 export const restore: CliRun = async (argv, env) => {
-  const options = { config: { type: "string" }, ...pinOptions } as const;
+  const options = { config: { type: "string" }, keys: { type: "string" }, ...pinOptions } as const;
   const { values, positionals } = parseOptions({ args: [...argv], options, allowPositionals: true, strict: true });
-  const [file = "", ...others] = positionals;
-  if (file === "" || others.length > 0) throw new UsageError("Name one backup, or - for the standard input.");
+  const [file = "", ...others] = [...positionals, values.keys].filter((one) => one !== undefined);
+  if (file === "" || others.length > 0)
+    throw new UsageError("Name one backup, or --keys FILE. Write - for the standard input.");
   const config = withPins(readConfig(configFile(values.config, env)), withPinFlags(env, values));
+  if (values.keys !== undefined) return restoreKeyFile(config.dataDirectory, file).catch(printRefused);
   return restoreFile({ config, database: namedDatabase(config, env) }, file).catch(printRefused);
 };
+
+async function restoreKeyFile(directory: string, file: string): Promise<number> {
+  const lock = lockAsBot(directory);
+  process.stdout.write(await restoreKeys(directory, file).finally(() => lock.close()));
+  return 0;
+}
 
 async function restoreFile(into: Installation, file: string): Promise<number> {
   await requireUsableStore(into);

@@ -45,10 +45,15 @@ export function formatLogState({ restore, mismatch, isCompared }: LogState): str
     return `${capital(mismatch.why)}. Nobody can accept that: see docs/security/audit-log.md, “When it does not verify”.`;
   const isSaid = restore?.isDetected === true && restore.loss?.why === mismatch?.why;
   return [
-    ...(restore === null ? [] : [`${capital(formatRestore(restore))}.`, formatLost(restore)]),
+    ...(restore === null ? [] : [`${capital(formatRestore(restore))}.`]),
+    ...(restore === null || !isCompared ? [] : [formatLost(restore)]),
     ...(mismatch === null || isSaid ? [] : [`${capital(mismatch.why)}.`]),
     ...(mismatch === null ? [] : ["Accepting the log sets its checkpoints aside, and signs it as it is."]),
-    ...(isCompared ? [] : ["The audit log can't be compared with its checkpoints yet."]),
+    ...(isCompared
+      ? []
+      : [
+          "The audit log can't be compared with its checkpoints, nor the restore accepted, until the keys are dealt with.",
+        ]),
     ...(restore === null ? [] : afterRestore),
   ].join("\n");
 }

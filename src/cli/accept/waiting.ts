@@ -12,7 +12,7 @@ import type { AcceptContext } from "./take.ts";
 
 interface Waiting {
   readonly says: string;
-  /** What follows `countersign accept`; null if nobody can accept it. */
+  /** What follows `countersign accept`; null if nobody can accept it now. */
   readonly words: string | null;
 }
 
@@ -42,7 +42,7 @@ function ofLog(state: LogState): readonly Waiting[] {
   const { restore, mismatch } = state;
   const says = formatLogState(state);
   if (mismatch !== null && mismatch.kind !== "forked") return [{ says, words: null }];
-  if (restore !== null) return [{ says, words: `restore ${restore.id}` }];
+  if (restore !== null) return [{ says, words: state.isCompared ? `restore ${restore.id}` : null }];
   if (mismatch !== null) return [{ says, words: `log ${acceptanceValueFor(mismatch.why)}` }];
   return state.isCompared ? [] : [{ says, words: null }];
 }

@@ -8,15 +8,13 @@ import { keyIn } from "../../store/keys.ts";
 import type { Checked } from "./check.ts";
 
 export const keysSecretName = "countersign-keys";
+export const savedKeyFiles: readonly string[] = [...keyNames, "audit.vkey"];
 
 /** As the chart's `keys.secret` mounts it. The image has no tar, so kubectl cp can't fetch the files. */
 export function keysAsSecret(directory: string): string {
   const missing = missingKeys(directory, keyNames);
   if (missing.length > 0) throw new Error(lostText({ directory }, missing));
-  const files = [...keyNames, "audit.vkey"].map((name) => [
-    name,
-    readFileSync(join(directory, "keys", name), "base64"),
-  ]);
+  const files = savedKeyFiles.map((name) => [name, readFileSync(join(directory, "keys", name), "base64")]);
   const secret = {
     apiVersion: "v1",
     kind: "Secret",

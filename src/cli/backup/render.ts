@@ -32,7 +32,7 @@ export function keyProblemsText(folder: string, { missing, different }: KeyProbl
   return [
     missing.length === 0 ? "" : `These keys are missing in ${folder}:\n${keyLines(missing)}`,
     different.length === 0 ? "" : `These keys in ${folder} are not those of the backup:\n${keyLines(different)}`,
-    `Put the backup's keys there before you start the bot. If they are lost: ${acceptCommand(lost)}\n`,
+    `Put the backup's keys there before you start the bot; on a machine: countersign restore --keys FILE\nIf they are lost: ${acceptCommand(lost)}\n`,
   ].join("");
 }
 

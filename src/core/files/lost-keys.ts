@@ -22,9 +22,9 @@ export interface KeyLocation {
 /** The consequence of replacing each key. */
 const costs: Readonly<Record<KeyName, string>> = {
   "requests.key":
-    "with a new one, requests, sign-ins and tokens that wait with secret values can't be read any more, and statements get new keys",
-  "secret-tags.key": "with a new one, votes on plans that hold Secrets no longer count",
-  "audit.pem": "with a new one, nothing is changed until a person also accepts that another key signs the audit log",
+    "requests, sign-ins and tokens that wait with secret values can't be read any more, and statements get new keys",
+  "secret-tags.key": "votes on plans that hold Secrets no longer count",
+  "audit.pem": "nothing is changed until a person also accepts that another key signs the audit log",
 };
 
 /** The file in which an operator accepts that a store continues with new keys. */
@@ -35,7 +35,8 @@ export const acceptKeysLine = (names: readonly KeyName[]): string => `accept new
 export const acceptKeysCommand = (names: readonly KeyName[]): string =>
   acceptCommandWhileDown(`keys ${names.join(" ")}`);
 
-export const costOfNewKeys = (names: readonly KeyName[]): string => names.map((name) => costs[name]).join("; ");
+export const costOfNewKeys = (names: readonly KeyName[]): string =>
+  names.map((name) => `with a new ${name}, ${costs[name]}`).join("; ");
 
 export function missingKeys(directory: string, among: readonly KeyName[]): readonly KeyName[] {
   return among.filter((name) => !existsSync(join(directory, "keys", name)));

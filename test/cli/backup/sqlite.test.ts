@@ -89,6 +89,22 @@ test("--keys writes a Secret with the four files, and overwrites nothing", async
   assert.match((await here.run("backup", "--keys", file)).err, /already exists/);
 });
 
+test("restore --keys puts the saved keys back, also from UTF-16, and replaces no other key", async (t) => {
+  const [here, lost, other] = [installation(t), installation(t), installation(t)];
+  await Promise.all([here.live(2), other.live(1)]);
+  const [backup, file] = [await here.backUp(), join(here.directory, "keys.json")];
+  await here.ok("backup", "--keys", file);
+  writeFileSync(file, `\ufeff${readFileSync(file, "utf8")}`, "utf16le");
+  for (const _ of ["once", "again"]) await lost.ok("restore", "--keys", file);
+  assert.equal(statSync(join(lost.data, "keys", "audit.pem")).mode & 0o777, 0o600);
+  assert.match(await lost.ok("restore", backup), /The keys in .* fit the backup/);
+
+  const before = filesIn(join(other.data, "keys"));
+  assert.match((await other.run("restore", "--keys", file)).err, /has other keys already: requests\.key/);
+  assert.match((await other.run("restore", "--keys", other.config)).err, /does not hold requests\.key/);
+  assert.deepEqual(filesIn(join(other.data, "keys")), before);
+});
+
 test("a restore is refused while a bot has the store, and where the store has moved to PostgreSQL", async (t) => {
   const here = installation(t);
   await here.live(2);
