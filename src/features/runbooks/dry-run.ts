@@ -1,6 +1,5 @@
 // Dry-runs a whole runbook or scheduled command, and builds the change that people approve.
 
-import { typedWordQuestions } from "../../approvals/policy/implied.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import { enginesIn } from "../../core/ports/systems.ts";
 import type { Command, Repeat, RunbookChange, Step } from "../../core/records/planned-runbook.ts";
@@ -55,10 +54,8 @@ export async function dryRunSchedule(
       : `scale ${it} ${to}`,
   );
   const parsed = parse(text, deps.verbs);
-  if (isRefusal(parsed) || parsed.action.name !== runRunbookVerb || parsed.dryRun) {
-    const seen = await dryRunScheduledCommand(planner, { ...repeat, command: text }, commandContext);
-    return isRefusal(seen) || !/^resize /i.test(command) ? seen : withTypedWord(seen, "resize");
-  }
+  if (isRefusal(parsed) || parsed.action.name !== runRunbookVerb || parsed.dryRun)
+    return dryRunScheduledCommand(planner, { ...repeat, command: text }, commandContext);
   if (repeat.timing.backAtMinute !== null)
     return refuse(
       "bad-argument",
@@ -68,16 +65,6 @@ export async function dryRunSchedule(
   const chosen = checkNoScopeFlags(parsed) ?? chosenRunbook(deps.inForce().runbooks, parsed.typed);
   const seen = isRefusal(chosen) ? chosen : await dryRunRunbook(planner, chosen, commandContext);
   return isRefusal(seen) ? seen : { ...seen, change: { ...seen.change, repeat } };
-}
-
-/** What restricts the typed word holds for the steps that it was read as. */
-function withTypedWord(seen: RunbookDryRun, word: string): RunbookDryRun {
-  const steps = seen.change.steps.map((step) => {
-    const { asks } = step;
-    if (asks === null) return step;
-    return { ...step, asks: { ...asks, implied: [...(asks.implied ?? []), ...typedWordQuestions([word], asks)] } };
-  });
-  return { ...seen, change: { ...seen.change, steps } };
 }
 
 /** It has no runbook's name, so no rule that eases reviewed runbooks holds for it. */

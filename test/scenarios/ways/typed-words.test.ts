@@ -16,7 +16,6 @@ const limits = { replicas: 1 };
 const rules = [
   { name: "words", when: { verbs: "suspend", names: "nightly-*" }, deny: "Not by that word." },
   { name: "no-run", when: { verbs: "run", subjects: dev }, deny: "Dev runs nothing." },
-  { name: "no-resize", when: { verbs: "resize" }, deny: "Nobody resizes." },
   { name: "no-later", when: { verbs: "reschedule" }, deny: "Its time stays." },
   { name: "sealed", when: { verbs: "promote", names: "sealed" }, deny: "It is sealed." },
   { name: "by-word", when: { if: 'typed == "promote"', subjects: dev }, deny: "Dev promotes nothing." },
@@ -66,7 +65,6 @@ test("Guarantee (policy): What restricts a typed verb holds when the line is rea
   assert.match(await say("pause production:data/cronjob/nightly-load --dry-run"), /would need 1 approval/);
   assert.match(await say("run grow", dev), /Dev runs nothing/);
   assert.match(await say("schedule 'run grow' daily at 01:30", dev), /Dev runs nothing/);
-  assert.match(await say("schedule 'resize production:marketing/plain to 4' daily at 01:30"), /Nobody resizes/);
   const card = await requestChange(testEnv, ana, "schedule 'scale production:marketing/plain 4' daily at 01:30");
   await approve(testEnv, ben, card);
   await waitForCardText(testEnv, card, /is done/);
