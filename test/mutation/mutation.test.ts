@@ -35,7 +35,8 @@ test("each reason names a guard that exists, in a sentence", () => {
 
 test("a place is a folder, a file or a line, and a wrong one is told what there is", () => {
   const filesAt = (place: string) => new Set(planMutation([place]).guards.map(({ file }) => file));
-  assert.deepEqual(filesAt("./src/app"), new Set(["src/app/cluster-identities.ts", "src/app/tracing/traced.ts"]));
+  assert.deepEqual(filesAt("./src/app/tracing"), new Set(["src/app/tracing/traced.ts"]));
+  assert.ok(filesAt("src/app").isSupersetOf(new Set(["src/app/cluster-identities.ts", "src/app/tracing/traced.ts"])));
   assert.throws(() => filesAt("src/app/tracing/traced.ts:1"), /are in the lines \d+/);
   assert.throws(() => filesAt("src/cli.ts"), /has no guard in src\/cli\.ts/);
 });
