@@ -88,11 +88,21 @@ export function ownFiles(config: Config | null, named: Lookup, to: Receiver | un
 }
 
 function kubeconfigsOf(config: Config | null, named: Lookup): readonly string[] {
-  const byDefault = (named("KUBECONFIG") || join(homedir(), ".kube", "config")).split(delimiter);
+  const listed = named("KUBECONFIG");
+  const byDefault = listed ? listed.split(delimiter) : kubeconfigInHome();
   const files = config?.clusters.flatMap(({ access }) =>
     access.kind === "kubeconfig" ? (access.file ?? byDefault) : [],
   );
   return [...new Set(files)];
+}
+
+/** A container's user may have no home, and then `homedir` throws. */
+function kubeconfigInHome(): readonly string[] {
+  try {
+    return [join(homedir(), ".kube", "config")];
+  } catch {
+    return [];
+  }
 }
 
 /** A kubeconfig is YAML or JSON. In both, a credential is one word after its key. */
