@@ -211,7 +211,9 @@ test("a backup without its keys needs them accepted first, and its incident rela
   assert.equal((await runCli(["restore", ...backup])).code, 0);
   const [finding] = await checkChanges({ config: readConfig(testEnv.configFile), database: null, bot: null } as never);
   assert.match(`${finding?.saw} ${finding?.fix}`, /^All changes are refused: the store was restored.*accept restore/);
-  assert.match(await acceptAsPrinted(testEnv, "restore"), /^refused: Keys are missing/);
+  assert.doesNotMatch(await accept(testEnv), /accept restore/);
+  const [restore = ""] = /restore [0-9a-f]{12}/.exec(finding?.fix ?? "") ?? [];
+  assert.match(await accept(testEnv, restore), /^refused: Keys are missing/);
   assert.match(await acceptAsPrinted(testEnv, "keys"), /^Accepted new keys/);
   assert.match(await accept(testEnv), /was signed with key/);
   assert.match(await acceptAsPrinted(testEnv, "restore"), /^Accepted the restore/);
