@@ -46,7 +46,7 @@ export async function openAdminShell(t: TestContext, past: { readonly release: R
         throw new Error(`${error.message}\n${error.stdout}\nThe pods printed:\n${pods.output()}`);
       },
     );
-    if (!/^(\(umask \d+; )?(kubectl -n \S+ exec|countersign) /.test(command)) await pods.sync();
+    if (!/^(\(umask \d+; (set -C; )?)?(kubectl -n \S+ exec|countersign) /.test(command)) await pods.sync();
     return stdout;
   }
 
@@ -65,7 +65,7 @@ export async function openAdminShell(t: TestContext, past: { readonly release: R
 function unpack(t: TestContext, release: Release): string {
   const program = programOf(t, release);
   const folder = resolve(program, "../../..");
-  execFileSync("tar", ["-xzf", join(release.directory, "chart.tgz"), "-C", folder]);
+  execFileSync("tar", ["-xzf", join(release.directory, "chart.tar.gz"), "-C", folder]);
   copyFileSync(join(release.directory, "manifest.json"), join(folder, "manifest.json"));
   return program;
 }

@@ -63,7 +63,7 @@ keep("names.json", names);
 
 execFileSync("npm", ["run", "build"], { stdio: "inherit" });
 execFileSync("tar", ["-czf", join(directory, "program.tgz"), "dist", "package.json"]);
-execFileSync("tar", ["-czf", join(directory, "chart.tgz"), "deploy/helm/countersign"]);
+execFileSync("tar", ["-czf", join(directory, "chart.tar.gz"), "deploy/helm/countersign"]);
 
 const files = {
   "countersign.example.yaml": "countersign.example.yaml",
