@@ -24,7 +24,7 @@ export const firstNotified = (
   now: number,
 ): Notified => ({
   at: now,
-  causes: mostSpecific(causes.map((path) => path.map(digestOfStep))),
+  causes: leafCauses(causes.map((path) => path.map(digestOfStep))),
   level,
   expectedLevel,
   count,
@@ -41,7 +41,7 @@ export function weigh(before: Notice, impact: Impact, now: number): Weighed {
   const unknown = fresh.causes.filter((cause) => !isKnown(told.causes, cause));
   const refines = (cause: CausePath): boolean =>
     isOpen && (impact.isRefined === true || told.causes.some((one) => startsWith(cause, one)));
-  const causes = mostSpecific([...told.causes, ...unknown]);
+  const causes = leafCauses([...told.causes, ...unknown]);
   const { level, count } = accepted(told, fresh, isOpen ? now - told.at : Number.POSITIVE_INFINITY);
   const isLarger = fresh.level > level || fresh.count >= Math.max(3 * count, count + 3);
   const isAgain = (impact.lastAt ?? 0) - told.at >= remindAfterMs && (before.muted?.until ?? 0) <= now;
@@ -63,7 +63,7 @@ function accepted(told: Notified, fresh: Notified, ageMs: number): Pick<Notified
 /** A cause may quote a log, and only whether it is the same matters. */
 const digestOfStep = (step: string): string => createHash("sha256").update(step).digest("hex").slice(0, 8);
 
-function mostSpecific(causes: readonly CausePath[]): readonly CausePath[] {
+function leafCauses(causes: readonly CausePath[]): readonly CausePath[] {
   const distinct = [...new Map(causes.map((one) => [one.join(), one])).values()];
   return distinct.filter((one) => !distinct.some((other) => other !== one && startsWith(other, one))).slice(-maxCauses);
 }
