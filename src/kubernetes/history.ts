@@ -1,6 +1,7 @@
 // Reads a workload's revisions and picks the target of an undo, as kubectl rollout history and undo do.
 import { canonicalJson } from "../core/json/digest.ts";
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../core/json/json.ts";
+import { listContainers } from "../core/kube/containers.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import { lastAppliedAnnotation, normalizeObject } from "./normalise.ts";
 
@@ -160,7 +161,7 @@ export function isControlledBy(object: JsonObject, owner: JsonObject): boolean {
 
 /** The images of a pod template's containers, init containers first. */
 export function imagesOf(template: Json | undefined): readonly string[] {
-  const containers = [...listAt(template, "spec", "initContainers"), ...listAt(template, "spec", "containers")];
+  const containers = listContainers(at(template, "spec"), "init-first");
   return containers.map((container) => textAt(container, "image"));
 }
 

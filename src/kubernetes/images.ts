@@ -1,6 +1,7 @@
 // Parses and compares image names, and shortens them for titles and tables. The diff shows the full name.
 
-import { at, type Json, listAt, textAt } from "../core/json/json.ts";
+import { at, type Json, textAt } from "../core/json/json.ts";
+import { listContainers } from "../core/kube/containers.ts";
 
 /** `registry.acme.example/shop/checkout:v2.41.3` → `checkout:v2.41.3`. */
 export function shortImage(image: string): string {
@@ -43,7 +44,7 @@ export function formatVersion(image: string): string {
 
 /** Container → image, with init containers. */
 export function imagesOfPodSpec(spec: Json | undefined): ReadonlyMap<string, string> {
-  const containers = [...listAt(spec, "containers"), ...listAt(spec, "initContainers")];
+  const containers = listContainers(spec, "app-first");
   return new Map(containers.map((one) => [textAt(one, "name"), textAt(one, "image")]));
 }
 

@@ -1,5 +1,6 @@
 // Counts the pods of a workload that are ready, keep restarting or can't start.
-import { type JsonObject, listAt, textAt } from "../core/json/json.ts";
+import { type JsonObject, textAt } from "../core/json/json.ts";
+import { containerStatuses } from "../core/kube/containers.ts";
 import type { PodSummary } from "../core/ports/clusters.ts";
 import type { PodFigures } from "../core/records/after-change.ts";
 import { minuteMs } from "../core/time/duration.ts";
@@ -10,7 +11,7 @@ const latelyMs = 15 * minuteMs;
 
 /** When a container last ended before a restart, in seconds since the epoch; 0 if none did. */
 export function restartedSeconds(pod: JsonObject): number {
-  const containers = [...listAt(pod, "status", "initContainerStatuses"), ...listAt(pod, "status", "containerStatuses")];
+  const containers = containerStatuses(pod, "init-first");
   const ends = containers.map((one) => Date.parse(textAt(one, "lastState", "terminated", "finishedAt")) || 0);
   return Math.trunc(Math.max(0, ...ends) / 1_000);
 }

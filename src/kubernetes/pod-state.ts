@@ -1,5 +1,6 @@
 // Reads a pod's state and its problem, with the reasons that kubectl get pods shows.
 import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../core/json/json.ts";
+import { containerStatuses } from "../core/kube/containers.ts";
 
 export interface PodState {
   readonly phase: "Pending" | "Running" | "Succeeded" | "Failed" | "Unknown";
@@ -40,7 +41,7 @@ export const startFailures: ReadonlySet<string> = new Set([
 /** From the pod's phase, conditions and container statuses, init containers first (kubectl's printers.go, printPod). */
 export function podState(pod: JsonObject): PodState {
   const phase = phaseOf(textAt(pod, "status", "phase"));
-  const containers = [...listAt(pod, "status", "initContainerStatuses"), ...listAt(pod, "status", "containerStatuses")];
+  const containers = containerStatuses(pod, "init-first");
   const restarts = containers.reduce<number>((sum, one) => sum + numberAt(one, 0, "restartCount"), 0);
   const ready = isTrue(condition(pod, "Ready"));
   return { phase, ready: ready && phase === "Running", restarts, trouble: problemOf(pod, phase, ready, containers) };

@@ -1,6 +1,7 @@
 // Compares the Kubernetes and image versions across clusters, and between two readings.
 
-import { listAt, mapAt, numberAt, textAt } from "../core/json/json.ts";
+import { mapAt, numberAt, textAt } from "../core/json/json.ts";
+import { listContainers } from "../core/kube/containers.ts";
 import type { KubeObject } from "../core/kube/kube.ts";
 import { parseImage, shortImage } from "./images.ts";
 
@@ -35,7 +36,7 @@ export function runningIn(cluster: string, name: string, workload: KubeObject): 
     numberAt(workload, generation, "status", "observedGeneration") < generation ||
     count("updatedReplicas") < count("replicas") ||
     count("updatedNumberScheduled") < count("desiredNumberScheduled");
-  return [...listAt(pod, "containers"), ...listAt(pod, "initContainers")].map((container) => {
+  return listContainers(pod, "app-first").map((container) => {
     const own = textAt(container, "name");
     const what = name.endsWith(`/${own}`) ? name : `${name} ${own}`;
     return { cluster, what, version: textAt(container, "image"), ...(isRolling && { isRolling }) };

@@ -1,5 +1,6 @@
 // Finds the pod specs inside any Kubernetes object, including objects of unknown kinds.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../../core/json/json.ts";
+import { listContainers } from "../../core/kube/containers.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { sameJson } from "./fact.ts";
 
@@ -43,12 +44,9 @@ export interface Container {
 
 /** Containers, init containers and ephemeral containers. */
 export function containersOf({ spec }: PodSpec): readonly Container[] {
-  const kinds = ["containers", "initContainers", "ephemeralContainers"] as const;
-  return kinds.flatMap((kind) =>
-    listAt(spec, kind)
-      .filter(isJsonObject)
-      .map((container) => ({ name: typeof container.name === "string" ? container.name : "?", container })),
-  );
+  return listContainers(spec, "all")
+    .filter(isJsonObject)
+    .map((container) => ({ name: typeof container.name === "string" ? container.name : "?", container }));
 }
 
 function collect(value: Json, path: readonly (string | number)[], holder: JsonObject, found: PodSpec[]): void {

@@ -2,6 +2,7 @@
 
 import { memoizeWeak } from "../../core/async/memoize.ts";
 import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { listContainers } from "../../core/kube/containers.ts";
 import { type KubeObject, labelsOf } from "../../core/kube/kube.ts";
 import { isWanted } from "../../kubernetes/health/containers.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
@@ -70,9 +71,7 @@ export function reachedBy(world: World, ingress: KubeObject, names = backendsOf(
 }
 
 export const portsIn = (pod: KubeObject): readonly Json[] =>
-  [...listAt(pod, "spec", "containers"), ...listAt(pod, "spec", "initContainers")].flatMap((one) =>
-    listAt(one, "ports"),
-  );
+  listContainers(pod.spec, "app-first").flatMap((one) => listAt(one, "ports"));
 
 export interface Port {
   /** 0 for a name that no container has. */

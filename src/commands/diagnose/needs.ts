@@ -1,5 +1,6 @@
 // Lists the ConfigMaps, Secrets and volume claims that a pod's spec refers to.
 import { at, listAt, textAt } from "../../core/json/json.ts";
+import { listContainers } from "../../core/kube/containers.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Named } from "./named.ts";
 
@@ -8,7 +9,7 @@ export type Needed = Named & { readonly kind: NeededKind };
 
 export function needsOf(pod: KubeObject): readonly Needed[] {
   const spec = pod.spec;
-  const containers = [...listAt(spec, "initContainers"), ...listAt(spec, "containers")];
+  const containers = listContainers(spec, "init-first");
   const from = [
     ...containers.flatMap((one) => listAt(one, "envFrom")),
     ...containers.flatMap((one) => listAt(one, "env")).map((one) => at(one, "valueFrom") ?? null),

@@ -1,6 +1,7 @@
 // Decides whether a problem began with the latest release of a Deployment or a Rollout, and suggests the rollback if that would help.
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { listContainers } from "../../core/kube/containers.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { counted } from "../../core/text/plural.ts";
 import { minuteMs } from "../../core/time/duration.ts";
@@ -120,9 +121,7 @@ export const fieldsOf =
   (ofPod: readonly string[], ofContainers: readonly string[] = []): DependsOn =>
   ({ spec }) => [
     ofPod.map((field) => at(spec, field) ?? null),
-    [...listAt(spec, "initContainers"), ...listAt(spec, "containers")].flatMap((one) =>
-      ofContainers.map((field) => at(one, field) ?? null),
-    ),
+    listContainers(spec, "init-first").flatMap((one) => ofContainers.map((field) => at(one, field) ?? null)),
   ];
 
 export const isReady = (pod: KubeObject): boolean =>

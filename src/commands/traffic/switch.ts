@@ -2,6 +2,7 @@
 
 import { draft, formatObjectInProse } from "../../changes/drafts/change.ts";
 import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { listContainers } from "../../core/kube/containers.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
@@ -89,7 +90,7 @@ export const switchService = defineChange({
 
 function missingPort(service: JsonObject, pods: readonly JsonObject[]): string | undefined {
   const names = pods
-    .flatMap((pod) => [...listAt(pod, "spec", "containers"), ...listAt(pod, "spec", "initContainers")])
+    .flatMap((pod) => listContainers(pod.spec, "app-first"))
     .flatMap((container) => listAt(container, "ports").map((port) => textAt(port, "name")));
   return listAt(service, "spec", "ports")
     .map((port) => textAt(port, "targetPort"))

@@ -1,6 +1,7 @@
 // Reads the end of a container's log, limited in lines and bytes.
 
-import { isJsonObject, listAt, textAt } from "../../core/json/json.ts";
+import { isJsonObject, textAt } from "../../core/json/json.ts";
+import { listContainers } from "../../core/kube/containers.ts";
 import { withoutRows } from "../../core/messages/without-rows.ts";
 import type { LogQuery, LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -124,8 +125,7 @@ async function containerOf(api: Api, podPath: string, query: LogQuery): Promise<
       `To list the pods: \`/ops get pods -n ${query.namespace}\``,
     );
   }
-  const lists = ["containers", "initContainers", "ephemeralContainers"];
-  const names = lists.flatMap((list) => listAt(pod, "spec", list).map((one) => textAt(one, "name")));
+  const names = listContainers(pod.spec, "all").map((one) => textAt(one, "name"));
   const annotated = textAt(pod, "metadata", "annotations", defaultContainer);
   const wanted = query.container ?? (names.includes(annotated) ? annotated : names[0]);
   if (wanted !== undefined && names.includes(wanted)) return wanted;

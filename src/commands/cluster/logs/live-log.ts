@@ -1,6 +1,7 @@
 // Reads a container's log from the cluster, for a pod or for the least healthy pod of a workload.
 
 import { at, listAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { containerStatuses, listContainers } from "../../../core/kube/containers.ts";
 import { fullName, type KubeObject, type ObjectRef } from "../../../core/kube/kube.ts";
 import type { Cluster, Clusters, LogText } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
@@ -84,9 +85,7 @@ export async function readLiveLog(clusters: Clusters, args: Args): Promise<LiveL
 
 /** A container that waits to be restarted still has the log of its last run. */
 function startOf(pod: KubeObject, container: string, { previous }: Args): Pick<LiveLog, "startedAt"> {
-  const status = ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"]
-    .flatMap((list) => listAt(pod, "status", list))
-    .find((one) => textAt(one, "name") === container);
+  const status = containerStatuses(pod, "all").find((one) => textAt(one, "name") === container);
   const current = textAt(status, "state", "running", "startedAt") || textAt(status, "state", "terminated", "startedAt");
   const last = textAt(status, "lastState", "terminated", "startedAt");
   const startedAt = Date.parse(previous ? last : current || last);
@@ -119,9 +118,7 @@ function isOfRollout(pod: KubeObject, { name }: ObjectRef): boolean {
 }
 
 function containerNames(pod: KubeObject): readonly string[] {
-  return ["containers", "initContainers", "ephemeralContainers"].flatMap((list) =>
-    listAt(pod, "spec", list).map((one) => textAt(one, "name")),
-  );
+  return listContainers(pod.spec, "all").map((one) => textAt(one, "name"));
 }
 
 /** kubectl: annotation kubectl.kubernetes.io/default-container, else the first. */
@@ -151,17 +148,14 @@ const noErrorCodes = [0, 137, 143];
 
 /** While a container waits for its next start, its log is that of the run before. */
 function endedWithError(pod: KubeObject, container: string, { previous }: Args): boolean {
-  const status = ["containerStatuses", "initContainerStatuses"]
-    .flatMap((list) => listAt(pod, "status", list))
-    .find((one) => textAt(one, "name") === container);
+  const status = containerStatuses(pod, "app-first").find((one) => textAt(one, "name") === container);
   const state = previous || at(status, "state", "waiting") !== undefined ? "lastState" : "state";
   return !noErrorCodes.includes(numberAt(status, 0, state, "terminated", "exitCode"));
 }
 
 /** Of one container, or of all of the pod's. */
 function restartsOf(pod: KubeObject, container?: string): number {
-  return ["containerStatuses", "initContainerStatuses"]
-    .flatMap((list) => listAt(pod, "status", list))
+  return containerStatuses(pod, "app-first")
     .filter((one) => container === undefined || textAt(one, "name") === container)
     .reduce<number>((sum, one) => sum + numberAt(one, 0, "restartCount"), 0);
 }

@@ -1,5 +1,6 @@
 // Finds images that can't be pulled, and classifies the failure by the registry's error message.
-import { at, listAt, textAt } from "../../../core/json/json.ts";
+import { at, textAt } from "../../../core/json/json.ts";
+import { listContainers } from "../../../core/kube/containers.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containerWith } from "../../../kubernetes/health/container-trouble.ts";
 import { containersOf, containerText } from "../../../kubernetes/health/containers.ts";
@@ -61,7 +62,7 @@ const pullOf =
   (image: string, why: Why): DependsOn =>
   ({ spec }) => {
     const source = (one: string): string => (["unreachable", "limited"].includes(why) ? registryOf(one) : one);
-    const containers = [...listAt(spec, "initContainers"), ...listAt(spec, "containers")];
+    const containers = listContainers(spec, "init-first");
     const alike = containers.filter((one) => source(textAt(one, "image")) === source(image));
     const signsIn = ["denied", "no secret", "limited"].includes(why);
     return [

@@ -1,5 +1,6 @@
 // Finds ConfigMaps, Secrets or keys that pods need and that do not exist.
 import { at, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { listContainers } from "../../../core/kube/containers.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containersOf, isWanted } from "../../../kubernetes/health/containers.ts";
 import type { Cause } from "../cause.ts";
@@ -51,7 +52,7 @@ export const isBeforeFirstStart = (pod: KubeObject): boolean =>
 const usesOf =
   ({ name, entry }: Lacking): DependsOn =>
   ({ spec }) => {
-    const containers = [...listAt(spec, "initContainers"), ...listAt(spec, "containers")];
+    const containers = listContainers(spec, "init-first");
     const sources = [
       ...listAt(spec, "volumes").map((one) => ({ ...mapAt(one), name: null })),
       ...containers.flatMap((one) => [...listAt(one, "envFrom"), ...listAt(one, "env").map((v) => at(v, "valueFrom"))]),

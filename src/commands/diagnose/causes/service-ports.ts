@@ -1,6 +1,7 @@
 // Finds services whose target port or protocol does not fit the containers behind them.
 import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { listContainers } from "../../../core/kube/containers.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { podsBehind, portsIn, protocolOf, targetOf } from "../backends.ts";
 import type { Cause } from "../cause.ts";
@@ -85,7 +86,7 @@ const declaredIn = (pod: KubeObject): readonly number[] =>
 const mayListen = (pod: KubeObject, port: number): boolean =>
   new RegExp(`(?<![\\d.])${port}(?![\\d.])`).test(
     JSON.stringify(
-      [...listAt(pod, "spec", "containers"), ...listAt(pod, "spec", "initContainers")].map((one) => [
+      listContainers(pod.spec, "app-first").map((one) => [
         listAt(one, "ports").map((declared) => at(declared, "containerPort")),
         listAt(one, "env").map((variable) => textAt(variable, "value").replace(/[a-z][\w.-]*:\d+/g, "")),
         ...["command", "args"].map((field) => at(one, field)),

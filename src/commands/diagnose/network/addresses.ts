@@ -1,5 +1,6 @@
 // Finds the addresses of Services that a pod names in its environment, arguments, ConfigMaps and logs.
 import { type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { listContainers } from "../../../core/kube/containers.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isSecretName } from "../../../core/secrets/secret-names.ts";
 import { maskText } from "../../../core/secrets/secrets.ts";
@@ -91,7 +92,7 @@ function ofContainer(container: Json, namespace: string): readonly Address[] {
 /** Those of its spec first. */
 export function addressesOf(sources: Sources, pod: KubeObject): readonly Address[] {
   const { namespace } = nameOf(pod);
-  const containers = [...listAt(pod, "spec", "initContainers"), ...listAt(pod, "spec", "containers")];
+  const containers = listContainers(pod.spec, "init-first");
   const from = (source: string) => (found: Found) => ({ ...found, source, container: "" });
   return [
     ...containers.flatMap((one) => ofContainer(one, namespace)),
@@ -113,7 +114,7 @@ const failedCall =
 
 /** The last lines of its logs that tell of a call that failed. */
 export const failedCallsOf = (sources: Sources, pod: KubeObject): readonly string[] =>
-  [...listAt(pod, "spec", "initContainers"), ...listAt(pod, "spec", "containers")].flatMap((one) =>
+  listContainers(pod.spec, "init-first").flatMap((one) =>
     sources
       .log(pod, textAt(one, "name"))
       .trimEnd()

@@ -1,11 +1,12 @@
 // Finds out whether a pod mounts or reads a Secret, and whether it started before the Secret was last written.
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
+import { listContainers } from "../../../core/kube/containers.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { createdAt } from "../../../kubernetes/writers.ts";
 
 /** Pull secrets do not count: the kubelet reads them at each pull. */
 export function usesSecret(podSpec: Json | undefined, name: string): boolean {
-  const containers = ["initContainers", "containers", "ephemeralContainers"].flatMap((key) => listAt(podSpec, key));
+  const containers = listContainers(podSpec, "all");
   return [
     ...containers.flatMap((one) => listAt(one, "envFrom")).map((one) => at(one, "secretRef", "name")),
     ...containers.flatMap((one) => listAt(one, "env")).map((one) => at(one, "valueFrom", "secretKeyRef", "name")),

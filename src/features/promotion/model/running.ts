@@ -1,6 +1,7 @@
 // Reads which images a workload's pods run, and since when all of them are healthy.
 
 import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { containerStatuses } from "../../../core/kube/containers.ts";
 import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
@@ -98,14 +99,9 @@ function runsAsWritten(pod: KubeObject, container: string, image: string): boole
   return written.digest === "" ? (written.tag || "latest") === (runs.tag || "latest") : written.digest === runs.digest;
 }
 
-const statusesOf = ({ status }: KubeObject): readonly Json[] => [
-  ...listAt(status, "containerStatuses"),
-  ...listAt(status, "initContainerStatuses"),
-];
-
 /** "" where no registry could serve it: an image that was loaded onto the node has a bare id, or another repository. */
 function digestOf(pod: KubeObject, container: string, image: string): string {
-  const status = statusesOf(pod).find((one) => textAt(one, "name") === container);
+  const status = containerStatuses(pod, "app-first").find((one) => textAt(one, "name") === container);
   const id = textAt(status, "imageID").replace(/^docker-pullable:\/\//, "");
   const pulledFrom = [image, imagesOfPodSpec(pod.spec).get(container) ?? image].map(fullRepository);
   return /@sha256:[0-9a-f]{64}$/.test(id) && pulledFrom.includes(fullRepository(id)) ? parseImage(id).digest : "";
@@ -116,6 +112,6 @@ const readyOf = ({ status }: KubeObject): Json | undefined =>
 
 /** A container can restart between two reports of its pod's readiness. */
 function timesOf(pod: KubeObject): readonly number[] {
-  const starts = statusesOf(pod).map((one) => textAt(mapAt(one, "state", "running"), "startedAt"));
+  const starts = containerStatuses(pod, "app-first").map((one) => textAt(mapAt(one, "state", "running"), "startedAt"));
   return [textAt(readyOf(pod), "lastTransitionTime"), ...starts.filter(Boolean)].map((time) => Date.parse(time));
 }

@@ -1,6 +1,7 @@
 // Detects changes of workloads: images, pod template, replicas and pauses. Status changes are ignored.
 import { createHash } from "node:crypto";
 import { at, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { listContainers } from "../../../core/kube/containers.ts";
 import { helmReleaseOf } from "../../../kubernetes/gitops/claimed-owners.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
 import { appKindOfManager } from "../../../kubernetes/manager-names.ts";
@@ -36,7 +37,7 @@ function keep(object: JsonObject, before: Workload | undefined): Workload {
   const ofMetadata = { written, writers: writersIn(object, written), metadataFields: hashFields(metadataOf(object)) };
   if (before?.generation === generation && before.created === created) return { ...before, ...ofMetadata };
   const template = mapAt(object, "spec", "template");
-  const containers = [...listAt(template, "spec", "initContainers"), ...listAt(template, "spec", "containers")];
+  const containers = listContainers(template.spec, "init-first");
   return {
     ...ofMetadata,
     created,
