@@ -1,4 +1,5 @@
 // The audit log's Merkle tree in little memory: keeps the roots of full blocks and reloads leaves on demand.
+import { BoundedMap } from "../core/bounded-map.ts";
 import { MerkleTree } from "./tree.ts";
 
 /** Records of one block: a power of two, so that a block is a subtree. */
@@ -20,7 +21,7 @@ export class BlockTree {
   /** Its leaves are the roots of full blocks. */
   readonly #blocks = new MerkleTree();
   /** By block number, least recently used first. */
-  readonly #open = new Map<number, MerkleTree>();
+  readonly #open = new BoundedMap<number, MerkleTree>(maxOpenBlocks);
   #last = new MerkleTree();
 
   /** `blocks`: the roots of the blocks that it starts with. */
@@ -42,7 +43,7 @@ export class BlockTree {
     this.#last.append(leaf);
     if (this.#last.size < blockRecords) return;
     this.#blocks.append(this.#last.root());
-    this.#keepOpen(this.#blocks.size - 1, this.#last);
+    this.#open.setNewest(this.#blocks.size - 1, this.#last);
     this.#last = new MerkleTree();
   }
 
@@ -71,7 +72,7 @@ export class BlockTree {
   async #block(number: number): Promise<MerkleTree> {
     if (number === this.#blocks.size) return this.#last;
     const block = this.#open.get(number) ?? (await this.#readBlock(number));
-    this.#keepOpen(number, block);
+    this.#open.setNewest(number, block);
     return block;
   }
 
@@ -81,12 +82,5 @@ export class BlockTree {
     for (const leaf of await this.#read(first, blockRecords)) block.append(leaf);
     if (block.size === blockRecords && block.root().equals(this.#blocks.leaf(number))) return block;
     throw new Altered(`one of the entries ${first} to ${first + blockRecords - 1} was changed since it was verified`);
-  }
-
-  #keepOpen(number: number, block: MerkleTree): void {
-    this.#open.delete(number);
-    this.#open.set(number, block);
-    const [oldest] = this.#open.keys();
-    if (oldest !== undefined && this.#open.size > maxOpenBlocks) this.#open.delete(oldest);
   }
 }

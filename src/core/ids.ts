@@ -19,6 +19,9 @@ export type Nonce = Branded<"Nonce">;
 /** The request id of jobs that belong to no request. */
 export const noRequest = "" as RequestId;
 
+/** A job's id is `KIND:PART:PART…`. Returns the parts after the kind. */
+export const jobIdParts = (id: string): readonly string[] => id.split(":").slice(1);
+
 /** Crockford's alphabet in lower case: no i, l, o, u. */
 const letters = "0123456789abcdefghjkmnpqrstvwxyz";
 const requestIdPattern = /^r-[0-9abcdefghjkmnpqrstvwxyz]{7}$/;

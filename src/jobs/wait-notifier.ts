@@ -1,5 +1,6 @@
 // Reports what blocked jobs wait for: once for each job and cause, and without delaying other work.
 import { AsyncLocalStorage } from "node:async_hooks";
+import { BoundedMap } from "../core/bounded-map.ts";
 import type { JobsOptions, JobWaitReason } from "../core/ports/jobs.ts";
 import type { TargetOrder } from "./target-order.ts";
 
@@ -9,7 +10,7 @@ const maxRemembered = 10_000;
 
 export class WaitNotifier {
   readonly #options: Pick<JobsOptions, "waits" | "log">;
-  readonly #told = new Map<string, string>();
+  readonly #told = new BoundedMap<string, string>(maxRemembered, "clear");
   /** The order is computed inside a transaction, and reporting it needs a transaction of its own. */
   readonly #outside = AsyncLocalStorage.snapshot();
   #telling: Promise<void> = Promise.resolve();
@@ -25,7 +26,6 @@ export class WaitNotifier {
       const what = textOf(behind);
       const before = this.#told.get(job.id);
       if (before === what || (before !== undefined && index >= firstInLine)) continue;
-      if (this.#told.size >= maxRemembered) this.#told.clear();
       this.#told.set(job.id, what);
       this.#telling = this.#telling
         .then(() => this.#outside(() => waits(job, behind)))

@@ -3,6 +3,7 @@ import { chmodSync, closeSync, openSync, statfsSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync, type StatementSync } from "node:sqlite";
 import type { MessagePort } from "node:worker_threads";
+import { BoundedMap } from "../core/bounded-map.ts";
 import { errorMessage } from "../core/text/error-message.ts";
 import { checkFreeSpace, failureKindOf } from "./faults.ts";
 import type {
@@ -55,7 +56,6 @@ export function lockDirectory(directory: string): DatabaseSync {
 function prepare(connection: Connection, sql: string): Prepared {
   const known = connection.prepared.get(sql);
   if (known !== undefined) return known;
-  if (connection.prepared.size >= maxPrepared) connection.prepared.clear();
   const statement = connection.db.prepare(sql);
   const prepared = { statement, gives: statement.columns().length > 0 };
   connection.prepared.set(sql, prepared);
@@ -109,8 +109,8 @@ function failureKindHere(error: unknown): ReturnType<typeof failureKindOf> {
 function open(port: Port, settings: WorkerSettings): void {
   const lock = lockDirectory(settings.directory);
   const file = join(settings.directory, "store.db");
-  const writer: Connection = { db: openDatabase(file, settings), prepared: new Map() };
-  const reader: Connection = { db: openDatabase(file, settings), prepared: new Map() };
+  const writer: Connection = { db: openDatabase(file, settings), prepared: new BoundedMap(maxPrepared, "clear") };
+  const reader: Connection = { db: openDatabase(file, settings), prepared: new BoundedMap(maxPrepared, "clear") };
   const shared = new Int32Array(settings.shared);
   let epoch = 0;
   port.on("message", (workerMessage: NumberedMessage | "close") => {

@@ -1,6 +1,7 @@
 // Parses a CEL expression within size limits and evaluates it to true, false or a failure. Wraps the CEL library.
 import { type CelInput, celEnv, isCelError, parse, plan } from "@bufbuild/cel";
 import { RE2JS } from "re2js";
+import { BoundedMap } from "../../core/bounded-map.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 
 export type Expr = NonNullable<ReturnType<typeof parse>["expr"]>;
@@ -31,13 +32,12 @@ const maxLoops = 2;
 /** Maximum nesting of parentheses, brackets and braces. The parser recurses once for each. */
 const maxNesting = 32;
 
-const cache = new Map<string, ReadExpression>();
+const cache = new BoundedMap<string, ReadExpression>(1_000, "clear");
 
 /** Cached, because a policy evaluates the same expressions for every decision. */
 export function readExpression(text: string): ReadExpression {
   const cached = cache.get(text);
   if (cached !== undefined) return cached;
-  if (cache.size >= 1_000) cache.clear();
   const read = parseExpression(text);
   cache.set(text, read);
   return read;

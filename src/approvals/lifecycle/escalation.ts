@@ -1,4 +1,5 @@
 // Schedules the escalation levels of a request: people on call, then all approvers, then the escalation groups.
+import { jobIdParts } from "../../core/ids.ts";
 import type { Request } from "../../core/records/request.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { nextOpening } from "../quorum/hours.ts";
@@ -41,13 +42,13 @@ export function escalationJob(request: Request, which: string, dueAt: number): E
 export const escalationJobId = ({ id, version }: Request, which: string): string => `remind:${id}:${version}:${which}`;
 
 /** Whether the job was stored because the request's incident became a P0 or P1. */
-export const isRaisedJob = (id: string): boolean => id.split(":")[3]?.startsWith("raised-") === true;
+export const isRaisedJob = (id: string): boolean => jobIdParts(id)[2]?.startsWith("raised-") === true;
 
 /** Parses a job id into version and level (`turn` for a newly opened stage); null for any other id. */
 export function parseEscalationJob(
   id: string,
 ): { readonly version: number; readonly ring: EscalationLevel | "turn" } | null {
-  const [, , version = "", which = ""] = id.split(":");
+  const [, version = "", which = ""] = jobIdParts(id);
   const ring = which.startsWith("turn-")
     ? "turn"
     : (escalationLevels.find((one) => String(one) === which.split("-")[0]) ?? null);

@@ -1,6 +1,7 @@
 // Restores pruned audit records from an archive. An archived line is used only if it matches the record's leaf.
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { BoundedMap } from "../../core/bounded-map.ts";
 import { prunedLine, prunedSeq } from "../entry.ts";
 import { leafHash } from "../tree.ts";
 import type { Lines } from "../verify.ts";
@@ -34,7 +35,7 @@ async function filesIn(directory: string): Promise<readonly File[]> {
 class Archive {
   readonly #directory: string;
   readonly #files: readonly File[];
-  readonly #open = new Map<string, ReadonlyMap<string, string>>();
+  readonly #open = new BoundedMap<string, ReadonlyMap<string, string>>(maxOpenFiles);
 
   constructor(directory: string, files: readonly File[]) {
     this.#directory = directory;
@@ -57,8 +58,6 @@ class Archive {
     if (open !== undefined) return open;
     const text = await readFile(join(this.#directory, name), "utf8");
     const lines = new Map(text.split("\n").flatMap((line) => becomes(line)));
-    const [oldest] = this.#open.keys();
-    if (oldest !== undefined && this.#open.size >= maxOpenFiles) this.#open.delete(oldest);
     this.#open.set(name, lines);
     return lines;
   }

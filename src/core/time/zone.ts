@@ -1,4 +1,5 @@
 // Converts between timestamps and local time in IANA time zones, across daylight saving changes.
+import { BoundedMap } from "../bounded-map.ts";
 import { dayMs, minuteMs } from "./duration.ts";
 
 const clocks = new Map<string, Intl.DateTimeFormat>();
@@ -68,8 +69,7 @@ interface Change {
 }
 
 /** Each day is looked up once: hours are asked about at every decision. */
-const changes = new Map<string, Change>();
-const maxCachedChanges = 20_000;
+const changes = new BoundedMap<string, Change>(20_000, "clear");
 
 /** The change of the clocks near that day; without one both offsets are the same. */
 function changeNear(wall: number, zone: string): Change {
@@ -77,7 +77,6 @@ function changeNear(wall: number, zone: string): Change {
   const key = `${zone} ${day}`;
   const known = changes.get(key);
   if (known !== undefined) return known;
-  if (changes.size >= maxCachedChanges) changes.clear();
   const found = findChange(zone, day - 2 * dayMs, day + 3 * dayMs);
   changes.set(key, found);
   return found;

@@ -1,6 +1,7 @@
 // Reads and lists the freezes that people have set. Changes are denied if the list is unreadable or stale.
 
 import { windowsOf } from "../../approvals/freezes/calendar-windows.ts";
+import { jobIdParts } from "../../core/ids.ts";
 import { numberAt, textAt } from "../../core/json/json.ts";
 import type { Calendar } from "../../core/policy/policy.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -63,7 +64,7 @@ function windowOfCalendar(calendars: readonly Calendar[], name: string, now: num
 
 /** Announces the end once: the entry is removed with the audit record, so a second job finds nothing. */
 export async function recordFreezeEnd(deps: Deps, job: Job): Promise<void> {
-  const [, name = "", until = ""] = job.id.split(":");
+  const [name = "", until = ""] = jobIdParts(job.id);
   await deps.store.transact(async (tx) => {
     const list = await tx.settings.get("freezes");
     const entry = entryOf(list, name);

@@ -1,6 +1,7 @@
 // Applies and verifies a change in an outside system.
 // The intent is recorded before the call. An unknown outcome is looked up, never guessed.
 import { effectView } from "../../changes/effect.ts";
+import { poll } from "../../core/async/poll.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
 import { type Effect, isOnlyAnswered, notReadBack, type SendOutcome } from "../../core/ports/effects.ts";
 import type { EffectChange, Goal } from "../../core/records/plan.ts";
@@ -139,7 +140,7 @@ function answered(step: StepRecord | undefined): GoalOutcome {
 }
 
 /** A system may be slow to show what it has taken. */
-const pollIntervalMs = 1_000;
+const intervalMs = 1_000;
 
 export async function watchEffect(
   deps: Deps,
@@ -156,12 +157,12 @@ export async function watchEffect(
     return effect.follow(signal, progress, { says: stepOf(request, goal.change)?.says ?? "", clock: deps.clock });
   const { reached } = effectView(change);
   let last = "nothing was asked";
-  while (!signal.aborted) {
+  const outcome = await poll<GoalOutcome>({ clock: deps.clock, signal, intervalMs }, async () => {
     const now = await effect.look();
     if (now === "done" || now === "stays" || (typeof now === "object" && "stays" in now))
       return { kind: "reached", says: `${reached}.` };
     last = isRefusal(now) ? now.message : `not yet so: ${reached}`;
-    await deps.clock.wait(pollIntervalMs, signal);
-  }
-  return { kind: "aborted", says: last };
+    return null;
+  });
+  return outcome ?? { kind: "aborted", says: last };
 }

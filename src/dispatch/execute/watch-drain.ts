@@ -1,4 +1,5 @@
 // Polls a drained node until its evicted pods are gone, and reports pods that arrived before the cordon.
+import { poll } from "../../core/async/poll.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Cluster, GoalOutcome, Progress } from "../../core/ports/clusters.ts";
@@ -7,7 +8,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { drainOutcomeOf } from "../../kubernetes/drain.ts";
 
-const pollIntervalMs = 2_000;
+const intervalMs = 2_000;
 
 interface DrainWatch {
   readonly node: string;
@@ -28,7 +29,7 @@ export async function watchDrain(
   const kind = await cluster.kindOfManifest("v1", "Pod");
   if (isRefusal(kind)) return { kind: "aborted", says: kind.message };
   let last = `Waiting for the pods of ${node} to end...`;
-  while (!signal.aborted) {
+  const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs }, async () => {
     const listed = await cluster.list({ kind, namespace: null, fieldSelector: `spec.nodeName=${node}`, limit: 2_000 });
     if (isRefusal(listed) && listed.code !== "cluster-unreachable") return { kind: "aborted", says: listed.message };
     if (!isRefusal(listed)) {
@@ -52,9 +53,9 @@ export async function watchDrain(
       last = `${left.length} of ${total} pods are still ending on ${node}: ${names(left.map(({ pod }) => pod))}`;
       progress({ done: total - left.length, total, says: last });
     }
-    await clock.wait(pollIntervalMs, signal);
-  }
-  return { kind: "aborted", says: `${last}.` };
+    return null;
+  });
+  return outcome ?? { kind: "aborted", says: `${last}.` };
 }
 
 type Pods = Parameters<typeof textAt>[0][];

@@ -1,6 +1,7 @@
 // Remembers the causes for which the bot's diagnoses offered a change. A button carries only the command, which anybody
 // with the bot's token can forge, so the finding on a card never comes from the button.
 
+import { BoundedMap } from "../../core/bounded-map.ts";
 import type { Message } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
 import type { Store } from "../../core/ports/store.ts";
@@ -23,7 +24,7 @@ const maxAgeMs = 10 * minuteMs;
 const maxEntries = 500;
 
 /** By command, and by the object that the command changes. Another replica, or the next start, diagnoses again. */
-const remembered = new WeakMap<Store, Map<string, Diagnosed>>();
+const remembered = new WeakMap<Store, BoundedMap<string, Diagnosed>>();
 
 type Remembering = Pick<Deps, "store" | "clock" | "verbs">;
 
@@ -32,19 +33,13 @@ export const keyOfObject = ({ cluster, kind, namespace, name }: NamedObject): st
 
 export function rememberDiagnosis({ store, clock, verbs }: Remembering, by: Person, { gist }: Message): void {
   if (gist?.causes === undefined) return;
-  const known = remembered.get(store) ?? new Map<string, Diagnosed>();
+  const known = remembered.get(store) ?? new BoundedMap<string, Diagnosed>(maxEntries);
   remembered.set(store, known);
   // The likeliest cause comes last, so that it wins where two offer the same.
   for (const cause of gist.causes.toReversed()) {
     const changes = cause.offers.filter(({ verb }) => verbs.get(verb)?.kind === "change");
-    for (const key of changes.flatMap(({ command, on }) => [command, keyOfObject(on)])) {
-      known.delete(key);
-      known.set(key, { cause, symptoms: gist.symptoms, at: clock.now(), by });
-    }
-  }
-  for (const oldest of known.keys()) {
-    if (known.size <= maxEntries) return;
-    known.delete(oldest);
+    for (const key of changes.flatMap(({ command, on }) => [command, keyOfObject(on)]))
+      known.setNewest(key, { cause, symptoms: gist.symptoms, at: clock.now(), by });
   }
 }
 

@@ -1,4 +1,5 @@
 // Caches the parse results of short commands that many people repeat, such as `status`.
+import { BoundedMap } from "../../core/bounded-map.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { parse } from "./parse.ts";
 import type { Parsed, Verbs } from "./parsed.ts";
@@ -8,15 +9,12 @@ const maxCachedLength = 80;
 
 /** Returns `parse` with a cache of recent short texts. That is safe: `parse` is pure, and nobody mutates its result. */
 export function cachingParser(verbs: Verbs): (text: string) => Parsed | Refusal {
-  const cache = new Map<string, Parsed | Refusal>();
+  const cache = new BoundedMap<string, Parsed | Refusal>(maxCachedTexts);
   return (text) => {
     const known = cache.get(text);
     if (known !== undefined) return known;
     const parsed = parse(text, verbs);
-    if (text.length > maxCachedLength) return parsed;
-    const [oldest] = cache.keys();
-    if (cache.size >= maxCachedTexts && oldest !== undefined) cache.delete(oldest);
-    cache.set(text, parsed);
+    if (text.length <= maxCachedLength) cache.set(text, parsed);
     return parsed;
   };
 }

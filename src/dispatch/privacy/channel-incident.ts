@@ -1,5 +1,6 @@
 // Finds the incident of a command's channel. If the store is down, reads use the last known one.
 
+import { BoundedMap } from "../../core/bounded-map.ts";
 import { type Store, StoreUnavailable } from "../../core/ports/store.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import { maxOngoingIncidents } from "../../core/records/incident.ts";
@@ -20,10 +21,9 @@ export async function incidentForCommand(
   channelId: string,
   isRead: boolean,
 ): Promise<IncidentLookup> {
-  const known = lastKnown.get(store) ?? new Map<string, Incident | null>();
+  const known = lastKnown.get(store) ?? new BoundedMap<string, Incident | null>(maxOngoingIncidents, "clear");
   lastKnown.set(store, known);
   const fresh = store.incidents.inChannel(channelId).then((found) => {
-    if (known.size >= maxOngoingIncidents) known.clear();
     known.set(channelId, found);
     return { found };
   });

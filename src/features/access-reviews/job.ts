@@ -1,5 +1,6 @@
 // The job that advances an access review: it collects the items, reminds reviewers and applies the deadline.
 
+import { jobIdParts } from "../../core/ids.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import {
@@ -32,7 +33,7 @@ export async function advanceAccessReview(
   job: Job,
 ): Promise<undefined | { readonly againAt: number }> {
   const { deps } = handling;
-  const [, id = "", answeredAt] = job.id.split(":");
+  const [id = "", answeredAt] = jobIdParts(job.id);
   const review = await storedAccessReview(deps.store);
   if (review?.id !== accessReviewIdOf(id) || review.state === "over") return undefined;
   const now = deps.clock.now();

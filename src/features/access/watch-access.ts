@@ -1,5 +1,6 @@
 // Verifies a new grant by polling the cluster's authorizer until it allows the access.
 
+import { poll } from "../../core/async/poll.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Goal } from "../../core/records/plan.ts";
 import { isRefusal } from "../../core/refusal.ts";
@@ -8,7 +9,7 @@ import type { Deps } from "../../dispatch/deps.ts";
 type AccessGoal = Extract<Goal, { kind: "access" }>;
 
 /** An authorizer hears of a new binding a moment later than the API that stored it. */
-const pollIntervalMs = 500;
+const intervalMs = 500;
 
 export async function watchAccess(deps: Deps, goal: AccessGoal, signal: AbortSignal): Promise<GoalOutcome> {
   const cluster = deps.clusters.get(goal.object.cluster);
@@ -16,11 +17,11 @@ export async function watchAccess(deps: Deps, goal: AccessGoal, signal: AbortSig
   const { verb, resource } = goal.access;
   const what = `${verb} ${resource}`;
   let last = "the cluster was not asked";
-  while (!signal.aborted) {
+  const outcome = await poll<GoalOutcome>({ clock: deps.clock, signal, intervalMs }, async () => {
     const answer = await cluster.mayDo(goal.subject, goal.access);
     if (!isRefusal(answer) && answer.allowed) return { kind: "reached", says: `The cluster allows ${what}.` };
     last = isRefusal(answer) ? answer.message : `the cluster does not allow ${what}`;
-    await deps.clock.wait(pollIntervalMs, signal);
-  }
-  return { kind: "aborted", says: last };
+    return null;
+  });
+  return outcome ?? { kind: "aborted", says: last };
 }

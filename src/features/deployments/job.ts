@@ -1,5 +1,5 @@
 // Polls GitHub for waiting deployments and compares them with the stored requests. A webhook only speeds that up.
-import { noRequest } from "../../core/ids.ts";
+import { jobIdParts, noRequest } from "../../core/ids.ts";
 import type { NamedGate, WaitingDeployment } from "../../core/ports/pipelines.ts";
 import type { Job } from "../../core/ports/store.ts";
 import { gatesIn } from "../../core/ports/systems.ts";
@@ -55,7 +55,7 @@ export async function syncDeployments(
   signal: AbortSignal,
 ): Promise<undefined | { againAt: number }> {
   const { deps } = handling;
-  const [, instance, repository = "", run] = job.id.split(":");
+  const [instance, repository = "", run] = jobIdParts(job.id);
   const gate = gatesIn(deps.systems).find((one) => one.instance === instance);
   if (gate === undefined || !gate.repositories.includes(repository)) return undefined;
   for (const one of await gate.waiting(repository, run === undefined ? undefined : Number(run))) {

@@ -1,6 +1,6 @@
 // Ends a grant or silence of a resolved incident, verifies that, and notifies the channel. Retries until it is gone.
 
-import { parseRequestId } from "../../core/ids.ts";
+import { jobIdParts, parseRequestId } from "../../core/ids.ts";
 import { notice } from "../../core/messages/notice.ts";
 import type { Effect } from "../../core/ports/effects.ts";
 import type { Request } from "../../core/records/request.ts";
@@ -27,7 +27,7 @@ interface Bound {
 }
 
 export const endBound: TaskHandler = async ({ deps }, { id }, job) => {
-  const named = parseRequestId(job.id.split(":")[3] ?? "");
+  const named = parseRequestId(jobIdParts(job.id)[2] ?? "");
   const request = named === null ? null : await deps.store.requests.get(named);
   if (request === null) return undefined;
   if (deps.checkAuditWritable() !== null) return { againAt: deps.clock.now() + retryMs };

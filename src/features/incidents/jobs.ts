@@ -1,5 +1,6 @@
 // Runs an incident's tasks. Each finds out from the store what is still to do, so it can run twice.
 
+import { jobIdParts } from "../../core/ids.ts";
 import { TryLater } from "../../core/ports/incident-channels.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
@@ -52,7 +53,7 @@ const handlers: Readonly<Record<IncidentTask | BoundTask | "owner" | "ticket", T
 };
 
 export async function incidentJob(handling: CommandDeps, job: Job): ReturnType<TaskHandler> {
-  const [, id = "", task] = job.id.split(":");
+  const [id = "", task] = jobIdParts(job.id);
   const { store, clock } = handling.deps;
   const incident = await store.incidents.get(id);
   if (incident === null) return undefined;

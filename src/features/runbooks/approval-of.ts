@@ -1,6 +1,7 @@
 // Loads and caches the request in which a runbook was approved. Its plan and votes are fixed once it has started.
 
 import { memoizeWeak } from "../../core/async/memoize.ts";
+import { BoundedMap } from "../../core/bounded-map.ts";
 import type { RequestId } from "../../core/ids.ts";
 import type { Store } from "../../core/ports/store.ts";
 import { runbookChangeIn } from "../../core/records/plan.ts";
@@ -14,7 +15,7 @@ export interface Approval {
 }
 
 const maxCached = 32;
-const knownOf = memoizeWeak((_: Store) => new Map<RequestId, Approval>());
+const knownOf = memoizeWeak((_: Store) => new BoundedMap<RequestId, Approval>(maxCached, "clear"));
 
 export async function approvalOf(store: Store, id: RequestId): Promise<Approval> {
   const known = knownOf(store);
@@ -23,7 +24,6 @@ export async function approvalOf(store: Store, id: RequestId): Promise<Approval>
   const approved = await store.requests.get(id);
   const procedure = approved === null ? undefined : runbookChangeIn(approved.plan);
   if (approved === null || procedure === undefined) throw new Error(`${id} approved no procedure`);
-  if (known.size >= maxCached) known.clear();
   known.set(id, { approved, procedure });
   return { approved, procedure };
 }

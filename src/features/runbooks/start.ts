@@ -1,6 +1,7 @@
 // Starts an approved runbook or schedule, in one transaction with its record, and watches it for its request.
 
 import { changeView } from "../../changes/view.ts";
+import { poll } from "../../core/async/poll.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { RunbookChange } from "../../core/records/planned-runbook.ts";
@@ -37,15 +38,15 @@ export async function startRunbook(
   return { kind: "stopped", outcome: "failed", says: `${begun.message} Nothing was changed.` };
 }
 
-const pollIntervalMs = 500;
+const intervalMs = 500;
 
 export async function watchRunbook({ store, clock }: Deps, { id }: Request, signal: AbortSignal): Promise<GoalOutcome> {
   if ((await store.schedules.get(id)) !== null)
     return { kind: "reached", says: `It is scheduled. To end it: \`/ops unschedule ${id}\`` };
-  while (!signal.aborted) {
+  const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs }, async () => {
     const run = await store.runs.get(id);
     if (run !== null && !isActive(run)) return { kind: run.state === "done" ? "reached" : "failed", says: run.says };
-    await clock.wait(pollIntervalMs, signal);
-  }
-  return { kind: "aborted", says: `The run goes on: \`/ops runs ${id}\`` };
+    return null;
+  });
+  return outcome ?? { kind: "aborted", says: `The run goes on: \`/ops runs ${id}\`` };
 }

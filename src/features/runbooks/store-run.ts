@@ -1,5 +1,6 @@
 // Stores a runbook run together with its message, audit records and jobs, atomically.
 
+import { jobIdParts } from "../../core/ids.ts";
 import { canonicalJson, digestOf, shortDigest } from "../../core/json/digest.ts";
 import type { Message } from "../../core/messages/message.ts";
 import { message, person } from "../../core/messages/message.ts";
@@ -35,7 +36,7 @@ export function wakeJob(run: Pick<Run, "id" | "request">, cause: string, now: nu
   return { ...mainJob(run, now), id: `${runKey(run)}:${cause}` };
 }
 
-export const runOfJob = ({ id }: Job): string => id.split(":")[1] ?? "";
+export const runOfJob = ({ id }: Job): string => jobIdParts(id)[0] ?? "";
 
 /** `next` has the revision that it was made from. False, and nothing is stored, where somebody else came first. */
 export async function storeRun(deps: Storing, tx: Tx, next: Run): Promise<boolean> {

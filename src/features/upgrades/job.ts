@@ -1,5 +1,6 @@
 // The job of an upgrade window: it announces, counts down and reports, and resumes from the store after a restart.
 
+import { jobIdParts } from "../../core/ids.ts";
 import type { Message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
@@ -31,7 +32,7 @@ export async function advanceWindow(
   job: Job,
 ): Promise<undefined | { readonly againAt: number }> {
   const { deps } = handling;
-  const seen = await storedWindow(deps.store, job.id.split(":")[1] ?? "");
+  const seen = await storedWindow(deps.store, jobIdParts(job.id)[0] ?? "");
   if (seen === null) return undefined;
   const { name, channelId } = seen;
   const now = deps.clock.now();

@@ -1,6 +1,6 @@
 // Polls DataOS until a change or a run has finished. After a timeout, reports the last state that it saw.
 
-import { backoffMs } from "../../core/async/backoff.ts";
+import { poll } from "../../core/async/poll.ts";
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import type { GoalOutcome, Progress } from "../../core/ports/clusters.ts";
@@ -17,20 +17,19 @@ export type PollResult = GoalOutcome | ({ readonly kind: "waiting" } & Progress)
 export const waiting = (says: string, done = 0, total = 1): PollResult => ({ kind: "waiting", says, done, total });
 
 /** Soon at first, since most changes show at once; then as often as dataos-ctl refreshes. */
-const firstMs = 100;
-const slowestMs = 5_000;
+const intervalMs = { firstMs: 100, maxMs: 5_000 };
 
 export function watchByPolling(see: () => Promise<PollResult>): NonNullable<Effect["follow"]> {
   return async (signal, progress, { clock }) => {
     let last = "nothing was asked";
-    for (let attempt = 0; !signal.aborted; attempt += 1) {
+    const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs }, async () => {
       const seen = await see();
       if (seen.kind !== "waiting") return seen;
       if (seen.says !== last) progress({ done: seen.done, total: seen.total, says: seen.says });
       last = seen.says;
-      await clock.wait(backoffMs(attempt, { firstMs, maxMs: slowestMs }), signal);
-    }
-    return { kind: "aborted", says: last };
+      return null;
+    });
+    return outcome ?? { kind: "aborted", says: last };
   };
 }
 

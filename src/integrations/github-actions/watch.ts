@@ -1,7 +1,7 @@
 // Polls one attempt of a GitHub Actions run until it ends.
 // A run that can't be read, or does not end in time, is not confirmed.
 
-import { backoffMs } from "../../core/async/backoff.ts";
+import { poll } from "../../core/async/poll.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -14,7 +14,7 @@ import { hasFailed, type Run, type RunJob, readJobs } from "./runs.ts";
 export const watchTimeoutMs = 6 * hourMs;
 
 /** Two calls per poll make 360 an hour, of an installation's 5,000. */
-const slowestMs = 20_000;
+const intervalMs = { firstMs: 500, maxMs: 20_000 };
 
 interface WatchOptions {
   /** `says` is the recorded result of the sending. Returning an outcome ends the watch. */
@@ -25,7 +25,7 @@ interface WatchOptions {
 export function watchRun(repo: Repository, { find, wanted }: WatchOptions): NonNullable<Effect["follow"]> {
   return async (signal, progress, { says, clock }) => {
     let last = "GitHub was not asked.";
-    for (let attempt = 0; !signal.aborted; attempt += 1) {
+    const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs }, async () => {
       const run = await find(says);
       if (isRefusal(run)) last = run.message;
       else if ("kind" in run) return run;
@@ -39,9 +39,9 @@ export function watchRun(repo: Repository, { find, wanted }: WatchOptions): NonN
         if (now !== last) progress({ done, total: Math.max(jobs.length, 1), says: now });
         last = now;
       }
-      await clock.wait(backoffMs(attempt, { firstMs: 500, maxMs: slowestMs }), signal);
-    }
-    return { kind: "aborted", says: last };
+      return null;
+    });
+    return outcome ?? { kind: "aborted", says: last };
   };
 }
 

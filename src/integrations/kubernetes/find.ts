@@ -8,6 +8,7 @@ import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.t
 import type { Api } from "./api.ts";
 import type { WorkloadCache } from "./cache.ts";
 import type { Discovery } from "./discovery.ts";
+import { listPages } from "./pages.ts";
 import type { SubjectReviews } from "./reviews.ts";
 import { listAccess } from "./visibility.ts";
 
@@ -211,14 +212,10 @@ async function pages(
   query: Readonly<Record<string, string>>,
   take: (item: unknown) => boolean,
 ): Promise<Refusal | null> {
-  let next = "";
-  for (let page = 0; page < maxPages; page++) {
-    const asked = { ...query, limit: String(pageSize), ...(next === "" ? {} : { continue: next }) };
-    const body = await parts.api.get(path, asked, namesOnly);
+  const asked = { ...query, limit: String(pageSize) };
+  for await (const body of listPages((from) => parts.api.get(path, { ...asked, ...from }, namesOnly), maxPages)) {
     if (isRefusal(body) || body === null) return body;
     for (const item of listAt(body, "items")) if (!take(item)) return null;
-    next = textAt(body, "metadata", "continue");
-    if (next === "") return null;
   }
   return null;
 }

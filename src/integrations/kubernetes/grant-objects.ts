@@ -8,6 +8,7 @@ import type { Clock } from "../../core/ports/clock.ts";
 import { expiresAfterAnnotation, type GrantResource, grantResources } from "../../core/records/access.ts";
 import type { Answer } from "./answer.ts";
 import type { Connection } from "./connect.ts";
+import { listPages } from "./pages.ts";
 import { ClusterHttp, type NoAnswer } from "./request.ts";
 
 const rootOf = (resource: GrantResource): string =>
@@ -94,16 +95,15 @@ export class GrantObjects {
     let now = Number.NEGATIVE_INFINITY;
     const objects: FoundObject[] = [];
     const place = resource === "serviceaccounts" ? `/namespaces/${this.#namespace}` : "";
-    let next = "";
-    do {
-      const query = { labelSelector: this.#label, limit: pageSize, ...(next === "" ? {} : { continue: next }) };
+    const pages = listPages(async (from) => {
+      const query = { labelSelector: this.#label, limit: pageSize, ...from };
       const answer = await this.#sent({ method: "GET", path: `${rootOf(resource)}${place}/${resource}`, query });
-      const body = bodyOf(answer, `list ${resource}`);
       const date = Date.parse(answer.header("date"));
       now = Math.max(now, Number.isNaN(date) ? this.#clock.now() : date);
+      return bodyOf(answer, `list ${resource}`);
+    });
+    for await (const body of pages)
       objects.push(...listAt(body, "items").map((item) => foundObject(resource, item, this.#label)));
-      next = textAt(body, "metadata", "continue");
-    } while (next !== "");
     return { now, objects };
   }
 

@@ -6,6 +6,7 @@ import type { KubeList, KubeTable, ListQuery } from "../../core/ports/clusters.t
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import { outlineOf } from "./certificate.ts";
+import { continueToken } from "./pages.ts";
 import type { MaskSecrets } from "./write.ts";
 
 const asTable = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
@@ -14,7 +15,7 @@ const asTable = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
 export async function list(api: Api, query: ListQuery, shown: MaskSecrets): Promise<KubeList | Refusal> {
   const body = await api.get(collectionPath(query.kind, query.namespace), queryOf(query));
   if (isRefusal(body)) return body;
-  const next = textAt(body ?? undefined, "metadata", "continue");
+  const next = continueToken(body);
   const words = { apiVersion: apiVersionOf(query.kind), kind: query.kind.kind };
   const items = listAt(body ?? undefined, "items").filter(isJsonObject);
   return {
@@ -60,7 +61,7 @@ function queryOf(query: ListQuery): Record<string, string> {
 
 /** With selectors the server does not count what remains: then at least one does. */
 function remainingOf(body: Json): number {
-  if (textAt(body, "metadata", "continue") === "") return 0;
+  if (continueToken(body) === "") return 0;
   return Math.max(1, numberAt(body, 1, "metadata", "remainingItemCount"));
 }
 

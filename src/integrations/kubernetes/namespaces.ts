@@ -4,6 +4,7 @@ import { listAt, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
+import { listPages } from "./pages.ts";
 import type { SubjectReviews } from "./reviews.ts";
 
 const maxAgeMs = 2_000;
@@ -34,14 +35,11 @@ export class Namespaces {
   async #look(): Promise<readonly string[] | Refusal> {
     const names: string[] = [];
     const at = this.#clock.now();
-    let page = "";
-    do {
-      const query: Record<string, string> = page === "" ? { limit: "500" } : { limit: "500", continue: page };
-      const body = await this.#api.get("/api/v1/namespaces", query, namesOnly);
+    const pages = listPages((from) => this.#api.get("/api/v1/namespaces", { limit: "500", ...from }, namesOnly));
+    for await (const body of pages) {
       if (isRefusal(body)) return body;
-      names.push(...listAt(body ?? undefined, "items").map((item) => textAt(item, "metadata", "name")));
-      page = textAt(body ?? undefined, "metadata", "continue");
-    } while (page !== "");
+      names.push(...listAt(body, "items").map((item) => textAt(item, "metadata", "name")));
+    }
     this.#known = { names: names.sort(), at };
     return this.#known.names;
   }

@@ -7,6 +7,7 @@ import type { Log } from "../../core/ports/log.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Api } from "./api.ts";
 import type { BackOff } from "./back-off.ts";
+import { continueToken } from "./pages.ts";
 import { isExpired } from "./refusals.ts";
 import { retryAfterMs } from "./retry-after.ts";
 import { type WatchEnd, watchOnce } from "./watch.ts";
@@ -104,7 +105,7 @@ async function list(parts: ReflectorParts, signal: AbortSignal): Promise<Step> {
       return broken(answer.status, `HTTP ${answer.status}`, retryAfterMs(answer));
     }
     for (const item of listAt(answer.body, "items")) if (isJsonObject(item)) parts.sink.put(item);
-    page = textAt(answer.body, "metadata", "continue");
+    page = continueToken(answer.body);
     if (page !== "") continue;
     parts.sink.listed();
     return { kind: "on", version: textAt(answer.body, "metadata", "resourceVersion") };

@@ -1,4 +1,5 @@
 // Caches the results of Kubernetes access reviews for 30 seconds.
+import { BoundedMap } from "../../core/bounded-map.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import type { Access } from "../../core/kube/access.ts";
 import type { Clock } from "../../core/ports/clock.ts";
@@ -20,7 +21,7 @@ interface Verdict {
 export class Reviews {
   readonly #ask: (subject: Impersonation, access: Access) => Promise<Allowed | Refusal>;
   readonly #clock: Clock;
-  readonly #kept = new Map<string, Verdict>();
+  readonly #kept = new BoundedMap<string, Verdict>(maxEntries);
   readonly #asking = new Map<string, Promise<boolean | Refusal>>();
   readonly #waiting: (() => void)[] = [];
   #running = 0;
@@ -46,8 +47,7 @@ export class Reviews {
     const ageMs = verdict === undefined ? -1 : this.#clock.now() - verdict.at;
     // The age is negative after the clock was put back. The entry counts as expired then.
     if (verdict === undefined || ageMs < 0 || ageMs >= maxAgeMs) return null;
-    this.#kept.delete(key);
-    this.#kept.set(key, verdict);
+    this.#kept.setNewest(key, verdict);
     return verdict.allowed;
   }
 
@@ -69,20 +69,11 @@ export class Reviews {
       const at = this.#clock.now();
       const answer = await ask();
       if (isRefusal(answer)) return answer;
-      this.#keep(key, { allowed: answer.allowed, at });
+      this.#kept.setNewest(key, { allowed: answer.allowed, at });
       return answer.allowed;
     } finally {
       this.#running -= 1;
       this.#waiting.shift()?.();
-    }
-  }
-
-  #keep(key: string, verdict: Verdict): void {
-    this.#kept.delete(key);
-    this.#kept.set(key, verdict);
-    for (const oldest of this.#kept.keys()) {
-      if (this.#kept.size <= maxEntries) return;
-      this.#kept.delete(oldest);
     }
   }
 }

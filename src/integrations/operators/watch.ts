@@ -1,7 +1,7 @@
 // Polls an operator until a command has finished.
 // A stored command is not a finished one, and an outcome that can't be seen is not confirmed.
 
-import { backoffMs } from "../../core/async/backoff.ts";
+import { poll } from "../../core/async/poll.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect } from "../../core/ports/effects.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
@@ -14,7 +14,7 @@ import { type changeRegistry, idOf } from "./registry.ts";
 export const watchTimeoutMs = 6 * hourMs;
 /** By then a command that has not arrived has expired. */
 export const silentForMs = commandLifeMs + 60_000;
-const slowestMs = 10_000;
+const intervalMs = { firstMs: 100, maxMs: 10_000 };
 
 type Sent = Omit<Command, "expiresAt">;
 type Seen = GoalOutcome | { readonly kind: "going" | "silent"; readonly says: string };
@@ -26,7 +26,7 @@ interface WatchOptions {
 }
 
 export function watchCommand(command: Sent, { state, release }: WatchOptions): NonNullable<Effect["follow"]> {
-  async function poll(): Promise<Seen> {
+  async function look(): Promise<Seen> {
     const now = await state();
     if (isRefusal(now)) return { kind: "silent", says: now.message };
     const seen = judge(command, now);
@@ -38,16 +38,19 @@ export function watchCommand(command: Sent, { state, release }: WatchOptions): N
   return async (signal, progress, { clock }) => {
     let last = "The operator was not asked.";
     let heardAt = clock.now();
-    for (let attempt = 0; !signal.aborted; attempt += 1) {
-      const { kind, says } = await poll();
+    const unconfirmed = (): GoalOutcome => ({
+      kind: "aborted",
+      says: `${last} Its state: \`/ops ${commandOn("get", command)}\``,
+    });
+    const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs }, async () => {
+      const { kind, says } = await look();
       if (kind !== "going" && kind !== "silent") return { kind, says };
       if (kind === "going") heardAt = clock.now();
       if (says !== last) progress({ done: 0, total: 1, says });
       last = says;
-      if (clock.now() - heardAt > silentForMs) break;
-      await clock.wait(backoffMs(attempt, { firstMs: 100, maxMs: slowestMs }), signal);
-    }
-    return { kind: "aborted", says: `${last} Its state: \`/ops ${commandOn("get", command)}\`` };
+      return clock.now() - heardAt > silentForMs ? unconfirmed() : null;
+    });
+    return outcome ?? unconfirmed();
   };
 }
 

@@ -1,4 +1,5 @@
 // Kills a Trino or Presto query for an approved request, and confirms that it has ended.
+import { poll } from "../../core/async/poll.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { GoalOutcome } from "../../core/ports/clusters.ts";
 import type { Effect, EffectState, EffectsOf } from "../../core/ports/effects.ts";
@@ -29,14 +30,12 @@ function killing(coordinator: Coordinator, id: string, message: string): Effect 
     send: (deadlineMs) => coordinator.kill(id, message, deadlineMs),
     async follow(signal, _progress, { clock }) {
       let last = "nothing was asked";
-      while (!signal.aborted) {
+      const outcome = await poll<GoalOutcome>({ clock, signal, intervalMs: againMs }, async () => {
         const fate = await coordinator.fateOf(id);
-        const outcome = isRefusal(fate) ? null : outcomeOf(fate, id);
-        if (outcome !== null) return outcome;
         last = isRefusal(fate) ? fate.message : `${coordinator.product} still lists query ${id} as active`;
-        await clock.wait(againMs, signal);
-      }
-      return { kind: "aborted", says: last };
+        return isRefusal(fate) ? null : outcomeOf(fate, id);
+      });
+      return outcome ?? { kind: "aborted", says: last };
     },
   };
 }

@@ -3,6 +3,7 @@ import type { Json } from "../../core/json/json.ts";
 import { at, listAt, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Api } from "./clients.ts";
+import { cursorPages, nextCursor } from "./pages.ts";
 import type { RetryingApi } from "./retrying-api.ts";
 
 /** As many as Slack gives at once: docs.slack.dev/reference/methods/users.list */
@@ -43,19 +44,21 @@ export function makeUserBatcher({ api, clock, learnt }: UserBatcherSettings): Us
 
   /** Resolves the lookups of the users on the pages, and adds their ids to `found`. */
   async function readPages(asked: Waiting, found: Set<string>, max: number): Promise<void> {
-    let cursor = "";
-    for (let page = 1; page <= max && found.size < asked.size; page += 1) {
-      const askedAt = clock.now();
-      const answer = await api.call("users.list", { limit: pageSize, ...(cursor === "" ? {} : { cursor }) });
+    let [page, askedAt] = [0, 0];
+    const pages = cursorPages((paging) => {
+      askedAt = clock.now();
+      return api.call("users.list", { limit: pageSize, ...paging });
+    }, max);
+    for await (const answer of pages) {
       for (const user of listAt(answer, "members")) {
         const userId = textAt(user, "id");
         learnt(userId, user, askedAt);
         if (asked.has(userId)) found.add(userId);
         asked.get(userId)?.resolve(user);
       }
-      cursor = textAt(answer, "response_metadata", "next_cursor");
-      pagesOfAll = Math.max(pagesOfAll, cursor === "" ? page : page + 1);
-      if (cursor === "") return;
+      page += 1;
+      pagesOfAll = Math.max(pagesOfAll, nextCursor(answer) === "" ? page : page + 1);
+      if (found.size >= asked.size) return;
     }
   }
 

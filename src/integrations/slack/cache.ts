@@ -1,4 +1,5 @@
 // An expiring cache for Slack lookups. Concurrent lookups of a key share one call, and failures are not cached.
+import { BoundedMap } from "../../core/bounded-map.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 
 export interface Cache<T> {
@@ -21,7 +22,7 @@ export interface CacheSettings<T> {
 
 export function makeCache<T>(settings: CacheSettings<T>): Cache<T> {
   const { clock, maxAgeMs, max, ask } = settings;
-  const kept = new Map<string, { readonly value: T; readonly at: number }>();
+  const kept = new BoundedMap<string, { readonly value: T; readonly at: number }>(max);
   const inFlight = new Map<string, { readonly answer: Promise<T>; readonly at: number }>();
 
   function peek(key: string, youngerThanMs = maxAgeMs()): T | null {
@@ -47,10 +48,7 @@ export function makeCache<T>(settings: CacheSettings<T>): Cache<T> {
   }
 
   function learn(key: string, value: T, at: number): void {
-    kept.delete(key);
-    kept.set(key, { value, at });
-    const oldest = kept.keys().next();
-    if (kept.size > max && oldest.done !== true) kept.delete(oldest.value);
+    kept.setNewest(key, { value, at });
   }
 
   return {

@@ -3,6 +3,7 @@ import { listAt, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Api } from "./clients.ts";
 import { failureOf } from "./failure.ts";
+import { nextCursor } from "./pages.ts";
 import type { Method } from "./scopes.ts";
 
 /** The id, or null where the bot sees no channel of that name. Throws Slack's errors. */
@@ -79,6 +80,6 @@ async function readOn(api: Api, listing: Listing, clock: Clock): Promise<void> {
   for (const channel of listAt(answer, "channels")) listing.ids.set(textAt(channel, "name"), textAt(channel, "id"));
   listing.readAt = clock.now();
   // A page may be short or empty and others follow: archived channels are left out after it was cut.
-  const next = textAt(answer, "response_metadata", "next_cursor");
+  const next = nextCursor(answer);
   listing.next = next === "" ? { source: source + 1, cursor: "" } : { source, cursor: next };
 }

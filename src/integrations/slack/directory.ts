@@ -29,6 +29,7 @@ import {
   unknownIdentity,
 } from "./directory-rules.ts";
 import { failureOf, failureText, isTokenFailure } from "./failure.ts";
+import { cursorPages } from "./pages.ts";
 import { retryingApi } from "./retrying-api.ts";
 import { makeUserGroups, NoSuchUserGroup, renewEveryMs } from "./user-groups.ts";
 import { isBot, type SlackWorkspace } from "./workspace.ts";
@@ -97,13 +98,13 @@ export function makeDirectory(settings: DirectorySettings): Directory {
     max: 1,
     async ask() {
       const asked = { types: "public_channel,private_channel", exclude_archived: true, limit: 999 };
-      let cursor = "";
-      do {
-        const askedAt = clock.now();
-        const page = await api.call("users.conversations", { ...asked, ...(cursor === "" ? {} : { cursor }) });
+      let askedAt = 0;
+      const pages = cursorPages((paging) => {
+        askedAt = clock.now();
+        return api.call("users.conversations", { ...asked, ...paging });
+      });
+      for await (const page of pages)
         for (const channel of listAt(page, "channels")) channels.learn(textAt(channel, "id"), channel, askedAt);
-        cursor = textAt(page, "response_metadata", "next_cursor");
-      } while (cursor !== "");
       return true;
     },
   });

@@ -1,6 +1,7 @@
 // Remembers digests of the bot's own Slack posts, to detect when somebody else edits one.
 import { createHash } from "node:crypto";
 import type { KnownBlock } from "@slack/types";
+import { BoundedMap } from "../../core/bounded-map.ts";
 import type { Json } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import { minuteMs } from "../../core/time/duration.ts";
@@ -41,7 +42,7 @@ const versionsKept = 4;
 const lateEventMs = 7 * minuteMs;
 
 export function makeOwnPosts(maxPosts: number, clock: Pick<Clock, "now">): OwnPosts {
-  const posts = new Map<string, Post>();
+  const posts = new BoundedMap<string, Post>(maxPosts);
   let heldSince = (): number | null => 0;
 
   /** Nothing if another replica may have updated the post since. */
@@ -58,15 +59,12 @@ export function makeOwnPosts(maxPosts: number, clock: Pick<Clock, "now">): OwnPo
     wrote: (channelId, ts, blocks, how) => {
       const [key, at] = [`${channelId}/${ts}`, clock.now()];
       const before = known(key);
-      posts.delete(key);
-      posts.set(key, {
+      posts.setNewest(key, {
         versions: recent([{ digests: digestsOf(blocks), at }, ...(before?.versions ?? [])]),
         term: how === "final" ? how : heldSince(),
         completeAt: before?.completeAt ?? (how === "updated" ? at + lateEventMs : 0),
         ownFrom: before?.ownFrom ?? Number.POSITIVE_INFINITY,
       });
-      const oldest = posts.keys().next();
-      if (posts.size > maxPosts && oldest.done !== true) posts.delete(oldest.value);
     },
     isOurs: (channelId, ts, letters, editedAt = 0) => {
       const key = `${channelId}/${ts}`;

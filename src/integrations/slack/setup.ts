@@ -2,6 +2,7 @@
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { Api } from "./clients.ts";
 import { failureOf } from "./failure.ts";
+import { allItems } from "./pages.ts";
 import type { Method } from "./scopes.ts";
 
 export interface ListedChannel {
@@ -89,13 +90,6 @@ export async function createChannel(api: Api, name: string, people: readonly str
 
 const hasAny = (object: Json, flags: readonly string[]): boolean => flags.some((flag) => at(object, flag) === true);
 
-async function allPages(api: Api, method: Method, key: string, args: object): Promise<readonly Json[]> {
-  const items: Json[] = [];
-  let cursor = "";
-  do {
-    const page = await api.call(method, { ...args, limit: 999, ...(cursor !== "" && { cursor }) });
-    items.push(...listAt(page, key));
-    cursor = textAt(page, "response_metadata", "next_cursor");
-  } while (cursor !== "");
-  return items;
+function allPages(api: Api, method: Method, key: string, args: object): Promise<readonly Json[]> {
+  return allItems(key, (paging) => api.call(method, { ...args, ...paging }));
 }

@@ -4,7 +4,8 @@ import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json
 import { tryJson } from "../../core/json/read-json.ts";
 import { type Kind, type Locator, labelsOf } from "../../core/kube/kube.ts";
 import { matchesWildcard } from "../../core/text/glob.ts";
-import { hourMs, minuteMs } from "../../core/time/duration.ts";
+import { minuteMs } from "../../core/time/duration.ts";
+import { parseGoDuration } from "../../core/time/go-duration.ts";
 import { fieldDifferences } from "../diff.ts";
 import { lastAppliedAnnotation, normalizeObject } from "../normalise.ts";
 import { onlyOwned, owns } from "../owned-fields.ts";
@@ -98,9 +99,8 @@ export function correctsWithinMs(app: JsonObject, now: number): number | null {
   }
   if (appRow(app).state !== "in sync") return null;
   if (app.kind === "HelmRelease" && textAt(app, "spec", "driftDetection", "mode") !== "enabled") return null;
-  const units: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: hourMs };
-  const parts = [...textAt(app, "spec", "interval").matchAll(/([\d.]+)(ms|s|m|h)/g)];
-  return parts.reduce((sum, [, count, unit = ""]) => sum + Number(count) * (units[unit] ?? 0), 0) || null;
+  const intervalMs = parseGoDuration(textAt(app, "spec", "interval")) ?? 0;
+  return intervalMs > 0 ? intervalMs : null;
 }
 
 /** Whether the AppProject or `argocd-cm` may keep Argo CD from reverting a change of this kind. */

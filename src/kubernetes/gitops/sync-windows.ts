@@ -2,6 +2,7 @@
 // It follows `SyncWindows` in Argo CD's pkg/apis/application/v1alpha1/types.go.
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
 import { oneLine } from "../../core/text/one-line.ts";
+import { parseGoDuration } from "../../core/time/go-duration.ts";
 import { isZone, shownAt } from "../../core/time/zone.ts";
 import { isValidSchedule, nextStart } from "../cron.ts";
 import { matchesGlob } from "./argo-glob.ts";
@@ -15,7 +16,7 @@ export interface WindowVerdict {
 
 export function checkSyncWindows(project: JsonObject, app: JsonObject, now: number): WindowVerdict {
   const windows = listAt(project, "spec", "syncWindows").filter((one) => appliesTo(one, app));
-  const invalid = windows.filter((one) => durationOf(one) === null || !isValidSchedule(scheduleOf(one).cron));
+  const invalid = windows.filter((one) => durationMs(one) === null || !isValidSchedule(scheduleOf(one).cron));
   if (invalid.length > 0) return { allows: "none", because: `Argo CD can't parse ${formatWindows(invalid)}` };
   const [denies = [], allows = []] = ["deny", "allow"].map((kind) =>
     windows.filter((one) => textAt(one, "kind") === kind),
@@ -58,20 +59,10 @@ function isActive(window: Json, now: number): boolean {
   const offsetOf = (name: string) => (name !== "" && isZone(name) ? shownAt(now, name) - shownAt(now, "UTC") : 0);
   const local = now + offsetOf(textAt(window, "timeZone")) + offsetOf(zone);
   // For a date that never comes, Argo CD gets Go's zero time and takes the window for active.
-  return (nextStart(cron, local - (durationOf(window) ?? 0)) ?? Number.NEGATIVE_INFINITY) < local;
+  return (nextStart(cron, local - (durationMs(window) ?? 0)) ?? Number.NEGATIVE_INFINITY) < local;
 }
 
-const unitMs: Readonly<Record<string, number>> = { ns: 1e-6, us: 1e-3, µs: 1e-3, ms: 1, s: 1e3, m: 6e4, h: 3.6e6 };
-
-/** Go's time.ParseDuration, in ms. It knows no days. */
-function durationOf(window: Json): number | null {
-  const [, sign, text = ""] = /^([+-]?)(.{1,64})$/.exec(textAt(window, "duration")) ?? [];
-  if (text === "0") return 0;
-  const parts = [...text.matchAll(/(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h)/gy)];
-  if (text === "" || parts.map(([part]) => part).join("") !== text) return null;
-  const ms = parts.reduce((sum, [, count, unit = ""]) => sum + Number(count) * (unitMs[unit] ?? 0), 0);
-  return sign === "-" ? -ms : ms;
-}
+const durationMs = (window: Json): number | null => parseGoDuration(textAt(window, "duration"));
 
 const maxNamed = 3;
 

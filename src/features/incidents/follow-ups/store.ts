@@ -1,6 +1,6 @@
 // Stores the change of an incident's follow-up together with its jobs and messages.
 
-import { noRequest } from "../../../core/ids.ts";
+import { jobIdParts, noRequest } from "../../../core/ids.ts";
 import { notice } from "../../../core/messages/notice.ts";
 import type { Tx } from "../../../core/ports/store.ts";
 import type { Job } from "../../../core/ports/stored-jobs.ts";
@@ -27,7 +27,7 @@ export function followUpIn(incident: Incident, number: number): IncidentFollowUp
 
 /** The jobs of a follow-up are called `incident:ID:TASK:NUMBER:ROUND`. */
 export function parseFollowUpJob({ id }: Job): { readonly number: number; readonly round: number } {
-  const [number = 0, round = 0] = id.split(":").slice(3).map(Number);
+  const [number = 0, round = 0] = jobIdParts(id).slice(2).map(Number);
   return { number, round };
 }
 

@@ -8,6 +8,7 @@ import { type ReleaseName, releaseSecretName } from "../../../core/records/helm.
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Api } from "../api.ts";
 import { configDigitsIn, maxReleaseBytes, readHelmRelease } from "../helm-manifest.ts";
+import { continueToken, listPages } from "../pages.ts";
 
 export const requesterAnnotation = "countersign.dev/requester";
 const asMetadata = "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io";
@@ -30,13 +31,12 @@ export function historyOf(api: Api, { namespace, name }: ReleaseName): Promise<r
 
 async function heads(api: Api, namespace: string | null, selector: string): Promise<readonly RevisionHead[] | Refusal> {
   const found: RevisionHead[] = [];
-  const query: Record<string, string> = { labelSelector: `owner=helm,${selector}`, limit: String(pageSize) };
-  for (let page = 0; page < maxPages; page += 1) {
-    const body = await api.get(secretsPath(namespace), query, asMetadata);
+  const query = { labelSelector: `owner=helm,${selector}`, limit: String(pageSize) };
+  const pages = listPages((from) => api.get(secretsPath(namespace), { ...query, ...from }, asMetadata), maxPages);
+  for await (const body of pages) {
     if (isRefusal(body)) return body;
     found.push(...listAt(body, "items").flatMap(headIn));
-    query.continue = textAt(body, "metadata", "continue");
-    if (query.continue === "") return found.sort((a, b) => b.revision - a.revision);
+    if (continueToken(body) === "") return found.sort((a, b) => b.revision - a.revision);
   }
   return refuse(
     "over-limit",

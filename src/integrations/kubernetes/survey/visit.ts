@@ -1,11 +1,12 @@
 // Opens one connection for `init`'s reads. What the caller may not read is null, and no error.
 import type { ClusterConfig } from "../../../core/config/config.ts";
-import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
+import { at, type Json, listAt } from "../../../core/json/json.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { Api, defaultTiming } from "../api.ts";
 import { connect, connectAsKubectl } from "../connect.ts";
 import type { ShellLogin } from "../credentials/sign-in.ts";
+import { listPages } from "../pages.ts";
 import { type ApiRequest, ClusterHttp } from "../request.ts";
 
 export interface Visit {
@@ -69,13 +70,10 @@ async function allPages(
   more: Partial<ApiRequest> = {},
 ): Promise<readonly Json[] | null> {
   const items: Json[] = [];
-  let next = "";
-  do {
-    const query = { ...more.query, limit: "500", ...(next !== "" && { continue: next }) };
-    const page = await get(path, { ...more, query });
+  const pages = listPages((from) => get(path, { ...more, query: { ...more.query, limit: "500", ...from } }));
+  for await (const page of pages) {
     if (at(page, "items") === undefined) return null;
     items.push(...listAt(page, "items"));
-    next = textAt(page, "metadata", "continue");
-  } while (next !== "");
+  }
   return items;
 }

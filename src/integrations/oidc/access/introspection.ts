@@ -1,6 +1,7 @@
 // Verifies opaque access tokens by introspection (RFC 7662), and caches each answer for 30 seconds.
 import { createHash } from "node:crypto";
 import { ResponseBodyError, tokenIntrospection } from "openid-client";
+import { BoundedMap } from "../../../core/bounded-map.ts";
 import type { JsonObject } from "../../../core/json/json.ts";
 import { CallError } from "../call.ts";
 import { configurationOf } from "../request.ts";
@@ -18,7 +19,7 @@ type Answer = Promise<VerifiedClaims | TokenNotAccepted>;
 export function openIntrospection(reach: ProviderClient): (token: string) => Answer {
   const { clock } = reach;
   /** By digest, oldest first: no token stays in memory. */
-  const kept = new Map<string, { readonly answer: Answer; readonly at: number }>();
+  const kept = new BoundedMap<string, { readonly answer: Answer; readonly at: number }>(maxCached);
   let calls = { second: 0, count: 0 };
   return async (token) => {
     const now = clock.now();
@@ -29,9 +30,7 @@ export function openIntrospection(reach: ProviderClient): (token: string) => Ans
     calls = { second, count: calls.second === second ? calls.count + 1 : 1 };
     if (calls.count > maxPerSecond) return unanswered(reach, `is asked about ${maxPerSecond} tokens a second at most`);
     const asked = { answer: introspect(reach, token), at: now };
-    kept.delete(key);
-    kept.set(key, asked);
-    if (kept.size > maxCached) kept.delete(kept.keys().next().value ?? key);
+    kept.setNewest(key, asked);
     const answer = await asked.answer;
     if (answer.kind === "unknown" && kept.get(key) === asked) kept.delete(key);
     return answer;

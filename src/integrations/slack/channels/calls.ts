@@ -1,10 +1,11 @@
 // Makes the Slack calls for incident channels. They never sleep or retry: the caller's job does that.
 import { WebAPIPlatformError } from "@slack/web-api";
-import { type Json, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
+import type { Json, JsonObject } from "../../../core/json/json.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 import { TryLater } from "../../../core/ports/incident-channels.ts";
 import type { Api } from "../clients.ts";
 import { failureOf, isOutage, isTokenFailure } from "../failure.ts";
+import { allItems } from "../pages.ts";
 import type { Method } from "../scopes.ts";
 import { Rejected } from "./rejected.ts";
 
@@ -68,15 +69,6 @@ export function makeCalls(api: Api, clock: Clock, botUserId: string): Calls {
         if (error instanceof Rejected && codes.includes(error.code)) return null;
         throw error;
       }),
-    all: async (key, method, args) => {
-      const items: Json[] = [];
-      let cursor = "";
-      do {
-        const page = await call(method, { ...args, limit: 999, ...(cursor === "" ? {} : { cursor }) });
-        items.push(...listAt(page, key));
-        cursor = textAt(page, "response_metadata", "next_cursor");
-      } while (cursor !== "");
-      return items;
-    },
+    all: (key, method, args) => allItems(key, (paging) => call(method, { ...args, ...paging })),
   };
 }

@@ -1,6 +1,6 @@
 // Searches a conversation's history, newest page first, for a message that an earlier attempt may have posted.
-import { textAt } from "../../../core/json/json.ts";
 import type { Api } from "../clients.ts";
+import { cursorPages } from "../pages.ts";
 import type { SlackWorkspace } from "../workspace.ts";
 import { findMarked, type Mark, type Marked } from "./metadata.ts";
 
@@ -21,17 +21,13 @@ export async function findPosted(
 ): Promise<Marked | null> {
   const oldest = String(Math.max(0, Math.floor(sought.since / 1000) - skewSeconds));
   const common = { channel: channelId, oldest, limit: 100, include_all_metadata: true };
-  let cursor = "";
-  for (let page = 0; page < maxPages; page += 1) {
-    const next = cursor === "" ? {} : { cursor };
-    const found =
-      threadTs === null
-        ? await api.call("conversations.history", { ...common, ...next })
-        : await api.call("conversations.replies", { ...common, ...next, ts: threadTs });
-    const marked = findMarked(found, sought.mark, home);
+  const read = (paging: object) =>
+    threadTs === null
+      ? api.call("conversations.history", { ...common, ...paging })
+      : api.call("conversations.replies", { ...common, ...paging, ts: threadTs });
+  for await (const page of cursorPages(read, maxPages)) {
+    const marked = findMarked(page, sought.mark, home);
     if (marked !== null) return marked;
-    cursor = textAt(found, "response_metadata", "next_cursor");
-    if (cursor === "") return null;
   }
   return null;
 }

@@ -1,4 +1,5 @@
 // Caches the Slack location of sent messages, because threads and cards are looked up often.
+import { BoundedMap } from "../../../core/bounded-map.ts";
 import type { SentMessage } from "../../../core/records/outbox.ts";
 
 const maxKeys = 1_000;
@@ -16,12 +17,9 @@ export interface SentCache {
 }
 
 export function makeSentCache(read: (key: string) => Promise<SentMessage | null>): SentCache {
-  const known = new Map<string, { readonly sent: SentMessage; readonly at: number | null }>();
+  const known = new BoundedMap<string, { readonly sent: SentMessage; readonly at: number | null }>(maxKeys);
   const learn = (sent: SentMessage, at: number | null): void => {
-    known.delete(sent.key);
-    // The longest untouched goes first.
-    if (known.size >= maxKeys) known.delete(known.keys().next().value ?? sent.key);
-    known.set(sent.key, { sent, at });
+    known.setNewest(sent.key, { sent, at });
   };
   return {
     learn,
