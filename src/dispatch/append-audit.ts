@@ -20,7 +20,8 @@ export async function appendAudit(tx: Tx, event: AuditEvent, auditChannel: strin
   const root = event.request === null ? null : `audit:${event.request}`;
   const opens = event.code === "request.created";
   await tx.outbox.put({
-    key: opens && root !== null ? root : `audit:#${record.seq}`,
+    // A restored store uses numbers again. Without the hash, the post of a lost entry would count as this one's.
+    key: opens && root !== null ? root : `audit:#${record.seq}:${record.hash.slice(-12)}`,
     living: false,
     to: { channelId: auditChannel, thread: root === null || opens ? null : { key: root } },
     message: auditLine(record),

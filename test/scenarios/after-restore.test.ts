@@ -140,6 +140,11 @@ test("Guarantee (audit): After a restore, changes are refused until a person acc
   assert.match(await sendCommand(testEnv, ana, restart), /halted since .*the store was restored/);
   await requestAndComplete(testEnv, ana, "unhalt because the freezes are set");
   await requestAndComplete(testEnv, ana, scale);
+  await testEnv.idle();
+  // Both entries have the same number, and the audit channel must get both.
+  const posted = testEnv.slack.messages("#countersign-audit").map(({ blocks }) => JSON.stringify(blocks));
+  const announced = posted.filter((text) => /(?<!refused: )the store was restored from a backup/i.test(text));
+  assert.equal(announced.length, 2, announced.join("\n"));
 });
 
 test("a volume snapshot ends the runs and schedules that it holds, and a second use of it does so again", async (t) => {

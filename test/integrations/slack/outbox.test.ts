@@ -31,8 +31,9 @@ function sinceNow(clock: Pick<Clock, "now">): SenderLease {
 
 async function onBench(test: (bench: Bench) => Promise<void>): Promise<void> {
   const slack = await startLocalSlack({ port: 0, limits: "off" });
+  const start = Date.now();
   let ahead = 0;
-  const clock: Clock = { now: () => Date.now() + ahead, wait: realClock.wait };
+  const clock: Clock = { now: () => start + ahead, wait: realClock.wait };
   const reached = await openSlackSession(settingsFor(slack, "socket"), { clock, log: recordingLog() });
   const store = memoryOutbox();
   const sender = makeSender(reached, store, sinceNow(clock));
@@ -220,6 +221,22 @@ describe("outbox", () => {
       for (let index = 0; index < 25; index += 1) assert.ok(JSON.stringify(one?.blocks).includes(`event ${index}`));
       assert.equal(store.waiting().length, 0);
     }));
+
+  for (const first of [1, 2])
+    it(`audit lines that come after a lost reply to ${first} of them are posted too, and none twice`, () =>
+      onBench(async ({ slack, store, put, round, pass }) => {
+        const lines = ["line-a", "line-b", "line-c", "line-d"];
+        const putLine = (line: string) => put(line, { lane: "audit", to: { channelId: "C0AUDITCH", thread: null } });
+        slack.failNext("chat.postMessage", { dropReplyAfterEffect: true });
+        for (const some of [lines.slice(0, first), lines.slice(first), [], []]) {
+          for (const line of some) putLine(line);
+          pass(5_000);
+          await round();
+        }
+        const posted = JSON.stringify(slack.messages("C0AUDITCH").map(({ blocks }) => blocks));
+        assert.deepEqual(posted.match(/line-\w/g), lines);
+        assert.equal(store.waiting().length, 0);
+      }));
 
   it("what does not fit is attached whole in the thread, once, also when the message is updated", () =>
     onBench(async ({ slack, put, round }) => {

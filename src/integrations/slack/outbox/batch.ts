@@ -75,3 +75,11 @@ function gathered(first: OutboxRow, list: readonly OutboxRow[]): OutgoingMessage
     otherKeys: others.map(({ key }) => key),
   };
 }
+
+/** An earlier attempt may have had fewer audit lines. The lines after its last one are still to be sent. */
+export function upToLine(sending: OutgoingMessage, lastKey: string | undefined): OutgoingMessage {
+  const { alsoSent, otherKeys } = sending;
+  if (otherKeys === undefined || lastKey === undefined) return sending;
+  const count = otherKeys.indexOf(lastKey) + 1;
+  return { ...sending, alsoSent: alsoSent.slice(0, count), otherKeys: otherKeys.slice(0, count) };
+}

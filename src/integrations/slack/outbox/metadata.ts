@@ -5,8 +5,9 @@ import { isBotsMessage, type SlackWorkspace } from "../workspace.ts";
 
 const eventType = "countersign";
 
-export function metadataOf(key: string, row: number): Readonly<Record<string, unknown>> {
-  return { event_type: eventType, event_payload: { key, row } };
+/** `lastKey` is the key of the last line, where a message has several. */
+export function metadataOf(key: string, row: number, lastKey = key): Readonly<Record<string, unknown>> {
+  return { event_type: eventType, event_payload: { key, row, ...(lastKey === key ? {} : { lastKey }) } };
 }
 
 export interface Mark {
@@ -20,6 +21,7 @@ export interface Mark {
 export interface Marked {
   readonly ts: string;
   readonly row: number;
+  readonly lastKey: string;
 }
 
 /** The message that carries this mark and is ours, or null. */
@@ -29,7 +31,9 @@ export function findMarked(messages: Json, mark: Mark, home: SlackWorkspace): Ma
     const key = textAt(message, "metadata", "event_payload", "key");
     const row = numberAt(message, -1, "metadata", "event_payload", "row");
     const ts = textAt(message, "ts");
-    if (key === mark.key && (mark.row === null || row === mark.row) && ts !== mark.otherThan) return { ts, row };
+    const lastKey = textAt(message, "metadata", "event_payload", "lastKey") || key;
+    if (key === mark.key && (mark.row === null || row === mark.row) && ts !== mark.otherThan)
+      return { ts, row, lastKey };
   }
   return null;
 }

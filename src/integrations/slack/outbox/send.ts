@@ -14,12 +14,17 @@ import { sanitizeMessage } from "../sanitize.ts";
 import type { Attempt } from "./attempt.ts";
 import type { OutgoingMessage } from "./batch.ts";
 import { findPosted, type PostLocation } from "./find-posted.ts";
-import { metadataOf } from "./metadata.ts";
+import { type Marked, metadataOf } from "./metadata.ts";
 import { shareMissing } from "./share-files.ts";
 
 export interface SendContext extends Pick<OutboxListener, "fileRefused"> {
   readonly reached: SlackSession;
   readonly attempt: Attempt;
+}
+
+interface Sent extends SentMessage {
+  /** Where an earlier attempt had posted it: the key of that post's last line. */
+  readonly lastKey?: string;
 }
 
 interface History {
@@ -30,7 +35,7 @@ interface History {
 }
 
 /** Throws Slack's errors; doing it again with `mayHaveArrived` finds what the first try posted. */
-export async function send(context: SendContext, sending: OutgoingMessage, how: History): Promise<SentMessage> {
+export async function send(context: SendContext, sending: OutgoingMessage, how: History): Promise<Sent> {
   const { row } = sending;
   const channelId = await channelOf(context, row.to.channelId);
   const start = commandPrefix(context.reached.settings.command, how.threadTs);
@@ -41,13 +46,12 @@ export async function send(context: SendContext, sending: OutgoingMessage, how: 
   if (row.to.ephemeralTo !== undefined) return sendEphemeral(context, sending, fitted, how.threadTs);
   const { before } = how;
   const spot = { channelId, threadTs: how.threadTs };
-  const ts =
-    (before === null ? null : await update(context, sending, fitted, before)) ??
-    (how.mayHaveArrived
+  const updated = before === null ? null : await update(context, sending, fitted, before);
+  const earlier =
+    updated === null && how.mayHaveArrived
       ? await adoptEarlierPost(context, sending, fitted, { ...spot, otherThan: before?.ts ?? null })
-      : null) ??
-    context.attempt.checkDeadline() ??
-    (await post(context, sending, fitted, spot));
+      : null;
+  const ts = updated ?? earlier?.ts ?? context.attempt.checkDeadline() ?? (await post(context, sending, fitted, spot));
   // On a phone nobody opens a thread for the plot.
   const plots = fitted.attachments.filter(({ picture }) => picture !== undefined);
   const beside = !row.living && plots.length === 1 ? plots : [];
@@ -59,7 +63,8 @@ export async function send(context: SendContext, sending: OutgoingMessage, how: 
     isFirstTry,
     place: { channelId, threadTs: how.threadTs ?? ts, after: ts },
   });
-  return { key: row.key, channelId, ts, sentAt: before?.sentAt ?? context.reached.clock.now() };
+  const sentAt = before?.sentAt ?? context.reached.clock.now();
+  return { key: row.key, channelId, ts, sentAt, ...(earlier === null ? {} : { lastKey: earlier.lastKey }) };
 }
 
 /** Resolves a user id to the direct message channel, because a post can only be updated by the channel's id. */
@@ -93,7 +98,7 @@ async function post(
   const sent = await clients.outbox.call("chat.postMessage", {
     channel: channelId,
     ...sayArguments(fitted),
-    metadata: metadataOf(sending.row.key, sending.row.id),
+    metadata: metadataOf(sending.row.key, sending.row.id, sending.otherKeys?.at(-1)),
     ...(threadTs === null ? {} : { thread_ts: threadTs }),
   });
   const ts = textAt(sent, "ts");
@@ -152,17 +157,17 @@ async function sendEphemeral(
   return { key: row.key, channelId: row.to.channelId, ts: textAt(sent, "message_ts"), sentAt: clock.now() };
 }
 
-/** Returns the ts of what an earlier attempt posted, or null. An older version of an updatable message is updated. */
+/** Returns what an earlier attempt posted, or null. An older version of an updatable message is updated. */
 async function adoptEarlierPost(
   context: SendContext,
   sending: OutgoingMessage,
   fitted: Fitted,
   spot: PostLocation & { readonly otherThan: string | null },
-): Promise<string | null> {
+): Promise<Marked | null> {
   const { row } = sending;
   const { home } = context.reached;
   const mark = { key: row.key, row: row.living ? null : row.id, otherThan: spot.otherThan };
   const found = await findPosted({ api: context.attempt.listings, home }, spot, { since: row.createdAt, mark });
-  if (found === null || found.row === row.id) return found?.ts ?? null;
-  return update(context, sending, fitted, { channelId: spot.channelId, ts: found.ts });
+  if (found === null || found.row === row.id) return found;
+  return (await update(context, sending, fitted, { channelId: spot.channelId, ts: found.ts })) === null ? null : found;
 }

@@ -6,7 +6,7 @@ import type { SlackSession } from "../connect.ts";
 import { type Failure, failureOf, failureText, isOutage } from "../failure.ts";
 import { afterFailure, resendAfterMs } from "./after-failure.ts";
 import { claimMs, startAttempt } from "./attempt.ts";
-import type { OutgoingMessage } from "./batch.ts";
+import { type OutgoingMessage, upToLine } from "./batch.ts";
 import { InFlight } from "./in-flight.ts";
 import { makePace, type Pace, type PaceKey } from "./pace.ts";
 import { MessageOverLimit, send } from "./send.ts";
@@ -96,16 +96,18 @@ export function makeSender(
     try {
       const claimAgain = async () => lease.heldSince() === since && (await claimRows()) === "claimed";
       const attempt = startAttempt(clock, slackSession.clients.lookup, claimAgain);
-      const sent = await attempt.limit(send({ ...context, attempt }, sending, { threadTs, before, mayHaveArrived }));
+      const history = { threadTs, before, mayHaveArrived };
+      const { lastKey, ...sent } = await attempt.limit(send({ ...context, attempt }, sending, history));
+      const { alsoSent, otherKeys = [] } = upToLine(sending, lastKey);
       const again = row.living ? Math.max(row.doubtUntil, mayStillArrive ? clock.now() + settleMs : 0) : 0;
       const stands = again <= clock.now() ? {} : { again: { row: row.id, at: again } };
-      const ids = [...sending.alsoSent, row.id];
+      const ids = [...alsoSent, row.id];
       await store.markSent(ids, sent, { living: row.living, isNew: before?.ts !== sent.ts, ...stands });
       if ("again" in stands) waiting.forget();
       else waiting.sent(ids, row.key);
       // Nothing updates a reply or threads under it.
       if (row.living || row.to.thread === null)
-        for (const key of [row.key, ...(sending.otherKeys ?? [])]) known.learn({ ...sent, key }, clock.now());
+        for (const key of [row.key, ...otherKeys]) known.learn({ ...sent, key }, clock.now());
       forget(row);
       return true;
     } catch (error) {
