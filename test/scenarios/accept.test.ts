@@ -107,6 +107,10 @@ test("another cluster is accepted while the bot runs", async (t) => {
   await testEnv.startBot(options);
   assert.match(await sendCommand(testEnv, ana, scale), /Another cluster answers as production/);
   assert.match(await accept(testEnv, "cluster production 6f1c"), /^refused/);
+  const file = join(testEnv.directory, "data", "accept-policy");
+  writeFileSync(file, "accept cluster staging 6f1c\n");
+  assert.match(await acceptAsPrinted(testEnv, "cluster"), /^refused.*“accept cluster staging” still waits/);
+  rmSync(file);
   assert.match(await acceptAsPrinted(testEnv, "cluster"), /^Accepted the cluster/);
   await requestAndComplete(testEnv, ana, "scale shop/cart 5 because of load");
 });

@@ -10,6 +10,7 @@ import {
   acceptFile,
   acceptLine,
   acceptValue,
+  readAcceptFile,
   storedAuditChannel,
   wholeSource,
 } from "../../app/stored-policy.ts";
@@ -40,6 +41,8 @@ export async function acceptPolicy(context: AcceptContext, typed: string): Promi
     return notWaiting(`${typed} is not the whole digest of the configuration file as it is now.`);
   const differences = await policyDifferences(context);
   if (differences.length === 0) return { kind: "done", says: "The file matches the accepted settings already." };
+  const other = await checkNoOtherWaits(context, "policy");
+  if (other !== null) return other;
   return take(context, {
     file: acceptFile(config),
     line: acceptLine(digest),
@@ -70,6 +73,8 @@ export async function acceptClusterUid(context: AcceptContext, cluster: string, 
   if (known.uid === uid) return { kind: "done", says: `That is the accepted cluster ${cluster} already.` };
   if (uid !== known.other && !/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(uid))
     return notWaiting(`${typed} is not the uid of a namespace kube-system.`);
+  const other = await checkNoOtherWaits(context, `cluster ${cluster}`);
+  if (other !== null) return other;
   const file = acceptFile(config);
   return take(context, {
     file,
@@ -82,4 +87,16 @@ export async function acceptClusterUid(context: AcceptContext, cluster: string, 
       await rename(file, `${file}.done`);
     },
   });
+}
+
+/** The policy and the clusters share one file, so a second acceptance would replace one that the bot has not read yet. */
+async function checkNoOtherWaits({ config }: AcceptContext, subject: string): Promise<Answer | null> {
+  const line = await readAcceptFile(config);
+  const waiting = line === acceptLine(config.policy.digest) ? "policy" : /^accept (cluster \S+) /.exec(line)?.[1];
+  if (waiting === undefined || waiting === subject) return null;
+  return {
+    kind: "refused",
+    says: `An earlier “accept ${waiting}” still waits for the bot to start.`,
+    hint: `Restart the bot, and repeat this command. To drop the earlier one, delete ${acceptFile(config)}`,
+  };
 }
