@@ -30,8 +30,6 @@ import { recover } from "../dispatch/execute/recover.ts";
 import { mustLeaveAfterGrace } from "../dispatch/execute/shutdown.ts";
 import { handOverWatchers } from "../dispatch/execute/verify.ts";
 import { reportQueued } from "../dispatch/execute/waits.ts";
-import { makeForms } from "../dispatch/forms/port.ts";
-import { handleForm } from "../dispatch/forms/submit.ts";
 import { guard } from "../dispatch/guard.ts";
 import { handle } from "../dispatch/handle.ts";
 import type { CommandDeps, Watchers } from "../dispatch/handling.ts";
@@ -57,6 +55,8 @@ import { outboxListener } from "../dispatch/undelivered/listener.ts";
 import { recordAnswer, withButtonTokens } from "../dispatch/vote/own-buttons.ts";
 import { openVote, vote } from "../dispatch/vote/vote.ts";
 import { handOverKubeconfig } from "../features/access/hand-over.ts";
+import { makeForms } from "../features/forms/port.ts";
+import { handleForm } from "../features/forms/submit.ts";
 import { actionPorts } from "./ports.ts";
 
 export interface Dispatch {

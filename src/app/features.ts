@@ -1,4 +1,5 @@
 // Lists the features, in the order in which their hooks run.
+
 import type { Feature } from "../dispatch/feature.ts";
 import { accessFeature } from "../features/access/index.ts";
 import { accessReviewsFeature } from "../features/access-reviews/index.ts";
@@ -7,7 +8,9 @@ import { approvalServiceFeature } from "../features/approval-service/index.ts";
 import { canaryFeature } from "../features/canary/index.ts";
 import { checksFeature } from "../features/checks/index.ts";
 import { deploymentsFeature } from "../features/deployments/index.ts";
+import { formsFeature } from "../features/forms/index.ts";
 import { gitFeature } from "../features/git/index.ts";
+import { guessingFeature } from "../features/guessing/index.ts";
 import { incidentsFeature } from "../features/incidents/index.ts";
 import { promotionFeature } from "../features/promotion/index.ts";
 import { qualityFeature } from "../features/quality/index.ts";
@@ -30,4 +33,6 @@ export const features: readonly Feature[] = [
   upgradesFeature,
   watchesFeature,
   gitFeature,
+  guessingFeature,
+  formsFeature,
 ];

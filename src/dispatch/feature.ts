@@ -17,6 +17,7 @@ import type { JobHandler } from "../core/ports/jobs.ts";
 import type { AccountOf, ResourceServer } from "../core/ports/resource-server.ts";
 import type { Tx } from "../core/ports/store.ts";
 import type { JobKind } from "../core/ports/stored-jobs.ts";
+import type { CommandInput, Reply } from "../core/ports/surface.ts";
 import type { TemporaryThing } from "../core/records/access.ts";
 import type { AuditRecord } from "../core/records/audit.ts";
 import type { Rename } from "../core/records/known-clusters.ts";
@@ -34,10 +35,12 @@ import type {
   CommitStep,
   CutShort,
   ExecutionContext,
+  Failed,
   PortsFor,
   ResolvedCommand,
   Stepped,
 } from "./handling.ts";
+import type { Parsed } from "./parse/parsed.ts";
 
 type Done = Promise<void>;
 
@@ -107,6 +110,10 @@ export interface Feature {
   /** Required of a feature that stores a cluster's name in something that lasts. */
   readonly clusterRecords?: ClusterRecordHooks;
 
+  /** Without it, only exact commands are understood. */
+  readonly guessing?: GuessingHooks;
+  /** Without it, a missing argument is refused. */
+  readonly forms?: FormHooks;
   /** Can replace the answer of a read. */
   readonly afterRead?: (deps: Deps, read: ResolvedCommand, answer: Message | Refusal) => Promise<Message | Refusal>;
   /** Somebody joined, left, pinned, edited or deleted in a channel that the bot created. */
@@ -125,6 +132,29 @@ type FeatureJob = (handling: CommandDeps, ...job: Parameters<JobHandler>) => Ret
 interface PrivacyFilter {
   one<T>(found: T | null, idOf: (one: T) => string): Promise<T | null>;
   some<T>(all: readonly T[], idOf: (one: T) => string): Promise<readonly T[]>;
+}
+
+/** A command that one of these hooks finds takes the way of a typed one, with all its checks. */
+interface GuessingHooks {
+  /** Returns null where the line means nothing else. */
+  readonly reread: (handling: CommandDeps, failed: Failed) => Promise<Reply | null>;
+  /** Whether to read a valid line again, because it would not do what it says. */
+  readonly wouldBeMisread: (parsed: Parsed, input: CommandInput) => boolean;
+  /** Words the refusal of a command whose reason is a time. `parsed` is the command without that time. */
+  readonly offerForLater: (
+    later: { parsed: Parsed; when: string; note: string; now: number } & Pick<Person, "zone">,
+  ) => Promise<Refusal>;
+}
+
+type Incomplete = Pick<ResolvedCommand, "input" | "person" | "parsed" | "context">;
+
+interface FormHooks {
+  /** Returns null where the refusal stands. */
+  readonly askForMissing: (handling: CommandDeps, command: Incomplete, refusal: Refusal) => Promise<Reply | null>;
+  /** For verbs that find out themselves what is missing. `run` handles the command. */
+  readonly orForm: (handling: CommandDeps, command: Incomplete, run: () => Promise<Reply>) => Promise<Reply>;
+  /** Shows a command's form even if the command is complete. */
+  readonly open: (handling: CommandDeps, person: Person, input: CommandInput) => Promise<Reply>;
 }
 
 export interface ServeContext {

@@ -10,17 +10,15 @@ import { credentialInCommand, despiteCredential, reportCredential } from "./cred
 import { withAwaitedApproval } from "./decide/awaits-approval.ts";
 import { checkEverAllowed } from "./decide/ever-allowed.ts";
 import { replyToSignInAgain } from "./decide/expired-groups.ts";
+import { mayShow } from "./decide/may-read.ts";
 import { withSetupHint } from "./decide/missing-setup.ts";
 import { signInFirst } from "./decide/sign-in-first.ts";
-import { askForMissing, orForm } from "./forms/ask.ts";
-import { withCommandShown, withoutGuessedChange } from "./guess/reply.ts";
-import { type Failed, reread, wouldBeMisread } from "./guess/reread.ts";
-import { checkReason } from "./guess/timed-reason.ts";
 import { handleChange } from "./handle-change.ts";
 import { runImmediate } from "./handle-own.ts";
 import { answerAs, noteRead } from "./handle-read.ts";
-import type { CommandDeps, ResolvedCommand } from "./handling.ts";
-import { mayShow } from "./names/may-read.ts";
+import type { CommandDeps, Failed, ResolvedCommand } from "./handling.ts";
+import { firstOf } from "./hooks.ts";
+import { withCommandShown, withoutGuessedChange } from "./inexact-text.ts";
 import { defaultScopeOf, withThreadRequest } from "./parse/default-scope.ts";
 import { manifestForm } from "./parse/forms.ts";
 import { invoke } from "./parse/invoke.ts";
@@ -33,6 +31,7 @@ import { invokeCanI } from "./planned-question.ts";
 import { hiddenIn, withoutDetails } from "./privacy/commands.ts";
 import { privateRefusal } from "./privacy/messages.ts";
 import { recordedRefusal, refusal } from "./refused.ts";
+import { checkReason } from "./timed-reason.ts";
 
 /** Pass `parsed` if the caller has already parsed the text. */
 export async function handle(
@@ -81,11 +80,18 @@ async function withHints({ deps }: CommandDeps, { input, parsed }: Typed, reply:
   return refusal(withoutGuessedChange(parsed, withNextCommand({ text: input.text, parsed, verbs: deps.verbs }, said)));
 }
 
-function otherReply(handling: CommandDeps, typed: Typed, code: Failed["code"], refused: Refuse): Promise<Reply | null> {
+async function otherReply(
+  handling: CommandDeps,
+  typed: Typed,
+  code: Failed["code"],
+  refused: Refuse,
+): Promise<Reply | null> {
   const run = async (input: CommandInput, parsed: Parsed): Promise<Reply> =>
     withHints(handling, { input, parsed }, await replyToParsed(handling, { ...input, isReread: true }, parsed));
-  return reread(handling, { ...typed, code, run, refused });
+  return (await guessingIn(handling)?.reread(handling, { ...typed, code, run, refused })) ?? null;
 }
+
+const guessingIn = ({ deps }: CommandDeps) => firstOf(deps, ({ guessing }) => guessing);
 
 type Refuse = (said: Refusal) => Promise<Reply>;
 
@@ -120,9 +126,9 @@ async function replyToPerson(handling: CommandDeps, input: CommandInput, { parse
   const otherReading = (code: Failed["code"]) => otherReply(handling, { input, parsed }, code, refused);
   const never = checkEverAllowed(deps, parsed.action, person);
   if (never !== null) return (await otherReading(never.code)) ?? refused(never);
-  const untimely = await checkReason(parsed, { input, person, now: deps.clock.now() });
+  const untimely = await checkReason(deps, parsed, { input, person });
   if (untimely !== null) return refusal(untimely);
-  const meant = wouldBeMisread(parsed, input) ? await otherReading(null) : null;
+  const meant = guessingIn(handling)?.wouldBeMisread(parsed, input) ? await otherReading(null) : null;
   if (meant !== null) return meant;
   const commandContext = await commandContextOf(deps, input, { parsed, person, channel });
   if (isRefusal(commandContext)) return recordedRefusal(handling, parsed, where, commandContext);
@@ -144,8 +150,12 @@ async function replyToPerson(handling: CommandDeps, input: CommandInput, { parse
     ? invokeCanI(deps.verbs, ports.clusters, { parsed: settled, context })
     : invoke(ports.clusters, settled, context));
   const asking = { input, person, parsed, context };
+  const forms = firstOf(deps, (feature) => feature.forms);
+  const orForm = (run: () => Promise<Reply>) => forms?.orForm(handling, asking, run) ?? run();
   if (isRefusal(invoked))
-    return (await otherReading(invoked.code)) ?? (await askForMissing(handling, asking, invoked)) ?? refused(invoked);
+    return (
+      (await otherReading(invoked.code)) ?? (await forms?.askForMissing(handling, asking, invoked)) ?? refused(invoked)
+    );
   const understood = {
     input,
     person,
@@ -160,10 +170,10 @@ async function replyToPerson(handling: CommandDeps, input: CommandInput, { parse
     case "read":
       return read(handling, understood);
     case "change":
-      return orForm(handling, asking, () => handleChange(handling, understood));
+      return orForm(() => handleChange(handling, understood));
     case "own":
       return hidden === null
-        ? orForm(handling, asking, () => runImmediate(handling, understood))
+        ? orForm(() => runImmediate(handling, understood))
         : withoutDetails(await runImmediate(handling, understood), parsed.action.name, hidden);
   }
 }

@@ -11,6 +11,7 @@ import type { CommitChange } from "../core/records/git.ts";
 import type { Plan, PlannedChange } from "../core/records/plan.ts";
 import type { Request, StepRecord } from "../core/records/request.ts";
 import type { Refusal } from "../core/refusal.ts";
+import type { RefusalCode } from "../core/refusal-codes.ts";
 import type { AnyAction } from "../core/verbs/action.ts";
 import type { CommandContext } from "../core/verbs/context.ts";
 import type { Deps } from "./deps.ts";
@@ -117,4 +118,16 @@ export interface ReadLog {
 export interface Stepped {
   readonly kind: "stepped";
   readonly request: Request;
+}
+
+/** A line that can't be taken as typed. */
+export interface Failed {
+  readonly input: CommandInput;
+  readonly parsed: Parsed | Refusal;
+  /** null for a line that was not refused, and would be misread. */
+  readonly code: RefusalCode | null;
+  /** Handles a command without reading it again. */
+  readonly run: (input: CommandInput, parsed: Parsed) => Promise<Reply>;
+  /** Gives and records a refusal in place of the first one. */
+  readonly refused: (said: Refusal) => Promise<Reply>;
 }

@@ -1,11 +1,12 @@
 // Handles buttons other than votes. Each stands for a command, and is authorised as if the person had typed it.
+
 import type { RequestId } from "../core/ids.ts";
 import type { Person } from "../core/person.ts";
 import type { CardOrigin, CommandInput, Origin, Reply } from "../core/ports/surface.ts";
 import { isRefusal, refuse } from "../core/refusal.ts";
-import { openForm } from "./forms/port.ts";
 import { handle } from "./handle.ts";
 import type { CommandDeps } from "./handling.ts";
+import { firstOf } from "./hooks.ts";
 import { handleLookingButton } from "./request/looking.ts";
 import { isOwnCard, readCardValue } from "./vote/own-buttons.ts";
 import { withdraw, withdrawnMessage } from "./vote/vote.ts";
@@ -28,8 +29,11 @@ export async function handleCardButton(
     case "ask-anyway":
     case "next-page":
       return handle(handling, asCommand(origin, value));
-    case "open-form":
-      return openForm(handling, person, { origin, text: value, document: null });
+    case "open-form": {
+      const forms = firstOf(handling.deps, (feature) => feature.forms);
+      if (forms === undefined) break;
+      return forms.open(handling, person, { origin, text: value, document: null });
+    }
     case "show-request":
       return handle(handling, asCommand(origin, `request ${card?.id ?? value}`));
     case "cancel-request":

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { test } from "node:test";
 import { systems } from "../../src/integrations/index.ts";
-import { files, isIn, sources } from "./graph.ts";
+import { byPath, files, isIn, sources } from "./graph.ts";
 
 const kernel = [
   "core",
@@ -140,6 +140,19 @@ test("the kernel imports no feature, command or integration", () => {
         .map(({ target }) => `${file} imports ${target}`),
     );
   assert.deepEqual(wrong, []);
+});
+
+test("guessing and forms are features, and the guards on inexact text are not", () => {
+  assert.deepEqual(
+    readdirSync("src/dispatch").filter((name) => ["guess", "names", "phrases", "forms"].includes(name)),
+    [],
+  );
+  const imported = byPath.get("src/dispatch/handle.ts")?.imports.filter(({ kind }) => kind === "static");
+  for (const guard of ["src/dispatch/inexact-text.ts", "src/dispatch/timed-reason.ts"])
+    assert.ok(
+      imported?.some(({ target }) => target === guard),
+      guard,
+    );
 });
 
 test("each folder imports only what it may", () => {

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { withoutEmphasis } from "../../src/dispatch/guess/emphasis.ts";
 import { commandText } from "../../src/dispatch/parse/command-text.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
+import { withoutEmphasis } from "../../src/features/guessing/emphasis.ts";
 import { hasWordsInFence } from "../../src/integrations/slack/receive/decode-message.ts";
 
 function read(text: string) {

@@ -1,4 +1,5 @@
 // Fakes what a command is handled with, for tests of dispatch without a bot: one person, one cluster, and a policy.
+
 import assert from "node:assert/strict";
 import { verbs } from "../../src/commands/index.ts";
 import { noEffects } from "../../src/core/ports/effects.ts";
@@ -9,6 +10,8 @@ import type { CommandDeps, ResolvedCommand } from "../../src/dispatch/handling.t
 import { invoke } from "../../src/dispatch/parse/invoke.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { Parsed } from "../../src/dispatch/parse/parsed.ts";
+import { formsFeature } from "../../src/features/forms/index.ts";
+import { guessingFeature } from "../../src/features/guessing/index.ts";
 import { makePerson, makePolicy, makeRule, start } from "../approvals/make.ts";
 import { object } from "../commands/make.ts";
 import { clustersOf } from "./clusters.ts";
@@ -34,7 +37,7 @@ export function fakeHandling(rules = [makeRule("all", {}, { kind: "allow" })]): 
   const deps = {
     verbs,
     clusters,
-    features: [],
+    features: [guessingFeature, formsFeature],
     effects: noEffects,
     systems: noSystems,
     people: { person: async () => person, channel: async () => ({ name: "ops" }) },

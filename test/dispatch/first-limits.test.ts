@@ -41,6 +41,7 @@ test("while the log can't go on, the refusal is its own, with what the operator 
   const person = makePerson(guest, []);
   const deps = {
     verbs,
+    features: [],
     clusters: clustersOf({ cluster: "a", namespaces: [], objects: [], isDefault: true }),
     people: { person: async () => person, channel: async () => ({ name: "ops" }) },
     clock: { now: () => 0 },

@@ -1,7 +1,7 @@
 // Tests which names a typed word can mean.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { type KnownName, matchNames } from "../../src/dispatch/names/known-names.ts";
+import { type KnownName, matchNames } from "../../src/features/guessing/names/known-names.ts";
 
 const environments: Readonly<Record<string, string>> = { "eu-1": "production", staging: "staging" };
 

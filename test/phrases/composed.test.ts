@@ -7,7 +7,7 @@ import { verbs } from "../../src/commands/index.ts";
 import { readTiming } from "../../src/core/cron/read-timing.ts";
 import { nextTime } from "../../src/core/cron/times.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
-import { maxPhraseLength } from "../../src/dispatch/phrases/understand.ts";
+import { maxPhraseLength } from "../../src/features/guessing/phrases/understand.ts";
 import { threadCpuMs } from "../support/cpu-time.ts";
 import { answerTo, here, workloads } from "./known.ts";
 

@@ -1,9 +1,9 @@
 // Reads sentences about a small invented cluster, without a bot.
 import { verbs } from "../../src/commands/index.ts";
-import { offerParts } from "../../src/dispatch/guess/offer-parts.ts";
-import { leftOutNote } from "../../src/dispatch/guess/reply.ts";
-import { readParts } from "../../src/dispatch/phrases/parts.ts";
-import { understand } from "../../src/dispatch/phrases/understand.ts";
+import { offerParts } from "../../src/features/guessing/offer-parts.ts";
+import { readParts } from "../../src/features/guessing/phrases/parts.ts";
+import { understand } from "../../src/features/guessing/phrases/understand.ts";
+import { leftOutNote } from "../../src/features/guessing/reply.ts";
 
 const named = (kind, namespace, name, resource?, group = "") => ({
   kind,

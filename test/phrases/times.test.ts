@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
-import { checkReason } from "../../src/dispatch/guess/timed-reason.ts";
 import { withNextCommand } from "../../src/dispatch/parse/next-command.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
+import { timeInReason } from "../../src/dispatch/parse/reason-time.ts";
 import { findTimes } from "../../src/dispatch/parse/times.ts";
-import { timeInReason } from "../../src/dispatch/phrases/reason-time.ts";
-import { scheduleTimes } from "../../src/dispatch/phrases/schedule-time.ts";
+import { checkReason } from "../../src/dispatch/timed-reason.ts";
+import { scheduleTimes } from "../../src/features/guessing/phrases/schedule-time.ts";
 import { answerTo, here } from "./known.ts";
 
 const split = (text) => text.split(/\s*[|\n]\s*/);
@@ -133,7 +133,8 @@ test("a long list of days that leads nowhere is searched to its end", () => {
 });
 
 test("a halt or a cancellation that is meant for now is not held up by its reason", async () => {
-  const asked = { input: { isFromPerson: true }, person: { zone: here.zone }, now: here.now };
+  const deps = { features: [], clock: { now: () => here.now } };
+  const asked = { input: { isFromPerson: true }, person: { zone: here.zone } };
   const table = {
     "halt because until we know more": false,
     "halt agents because while we look into it": false,
@@ -146,5 +147,5 @@ test("a halt or a cancellation that is meant for now is not held up by its reaso
     "restart billing because not today": true,
   };
   for (const [text, isRefused] of Object.entries(table))
-    assert.equal((await checkReason(parse(text, verbs), asked)) !== null, isRefused, text);
+    assert.equal((await checkReason(deps, parse(text, verbs), asked)) !== null, isRefused, text);
 });

@@ -4,10 +4,10 @@ import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { isReplaced } from "../../src/core/verbs/verb-aliases.ts";
-import { nameKinds } from "../../src/dispatch/names/name.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
-import { maxPhraseLength, understand } from "../../src/dispatch/phrases/understand.ts";
-import { wordClasses } from "../../src/dispatch/phrases/vocabulary.ts";
+import { nameKinds } from "../../src/features/guessing/names/name.ts";
+import { maxPhraseLength, understand } from "../../src/features/guessing/phrases/understand.ts";
+import { wordClasses } from "../../src/features/guessing/phrases/vocabulary.ts";
 import { threadCpuMs } from "../support/cpu-time.ts";
 
 const known = (kind, namespace, name, resource, group = "") => ({

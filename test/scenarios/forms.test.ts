@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
-import { searchesPerMinute } from "../../src/dispatch/forms/port.ts";
-import { questionsOf } from "../../src/dispatch/forms/questions.ts";
+import { searchesPerMinute } from "../../src/features/forms/port.ts";
+import { questionsOf } from "../../src/features/forms/questions.ts";
 import { cardOf, messageText, requestIn } from "../support/chat.ts";
 import { choose, closeForms, fieldsOf, openFormOf, search, submitForm } from "../support/forms.ts";
 import { callTool, textOf } from "../support/mcp.ts";

@@ -8,7 +8,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Target } from "../../core/verbs/params.ts";
 import { placesOf } from "../../kubernetes/live/places.ts";
 import type { Deps } from "../deps.ts";
-import { type Asking, mayRead } from "../names/may-read.ts";
+import { type Asking, mayRead } from "./may-read.ts";
 import { deniedRead } from "./readable-clusters.ts";
 
 type Limiting = Asking & Pick<Deps, "people">;

@@ -12,10 +12,10 @@ import { minuteMs } from "../../core/time/duration.ts";
 import { clusterIn } from "../../core/verbs/params.ts";
 import { placesOf } from "../../kubernetes/live/places.ts";
 import { candidatesOf } from "../decide/eligibility.ts";
+import { mayRead } from "../decide/may-read.ts";
 import { deniedRead } from "../decide/readable-clusters.ts";
 import { readableSystems } from "../decide/readable-systems.ts";
 import type { Deps } from "../deps.ts";
-import { mayRead } from "../names/may-read.ts";
 import { exactTarget } from "../parse/invoke.ts";
 
 /** Resolves to whether everybody who will see the fact may read it. Throws where a cluster does not say. */

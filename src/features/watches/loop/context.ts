@@ -2,8 +2,8 @@
 import { mapAt } from "../../../core/json/json.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { mayRead } from "../../../dispatch/decide/may-read.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
-import { mayRead } from "../../../dispatch/names/may-read.ts";
 import { readUnattended } from "../../../dispatch/read-unattended.ts";
 import { selectorMatches } from "../../../kubernetes/selector.ts";
 import type { ActiveWatch, TopicContext } from "../topic.ts";

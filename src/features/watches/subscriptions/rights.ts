@@ -10,8 +10,8 @@ import { type Watch, type WatchScope, type WatchTopic, watchedResource } from ".
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Target } from "../../../core/verbs/params.ts";
 import { denied } from "../../../dispatch/decide/denied.ts";
+import { mayRead } from "../../../dispatch/decide/may-read.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { mayRead } from "../../../dispatch/names/may-read.ts";
 import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
 import { placesOf } from "../../../kubernetes/live/places.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";

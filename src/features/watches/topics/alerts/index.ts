@@ -2,8 +2,8 @@
 import { listAt } from "../../../../core/json/json.ts";
 import type { SignalServer } from "../../../../core/ports/systems.ts";
 import type { Notice } from "../../../../core/records/watch.ts";
+import { mayRead } from "../../../../dispatch/decide/may-read.ts";
 import type { Deps } from "../../../../dispatch/deps.ts";
-import { mayRead } from "../../../../dispatch/names/may-read.ts";
 import { onDelivery } from "../../../incidents/deliveries.ts";
 import { warmUpMs } from "../../../incidents/record/alert-sources.ts";
 import type { Observation, OpenTopic, TopicContext, TopicResult } from "../../topic.ts";

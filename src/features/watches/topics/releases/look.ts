@@ -4,8 +4,8 @@ import { fullName, type KubeObject, type Locator } from "../../../../core/kube/k
 import type { ChangedObject, RecentChange } from "../../../../core/ports/recent-changes.ts";
 import { changedAtOf, type Request } from "../../../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../../../core/refusal.ts";
+import { mayRead } from "../../../../dispatch/decide/may-read.ts";
 import type { Deps } from "../../../../dispatch/deps.ts";
-import { mayRead } from "../../../../dispatch/names/may-read.ts";
 import type { Live } from "../../../../kubernetes/live/live.ts";
 import { selectorMatches } from "../../../../kubernetes/selector.ts";
 import type { ActiveWatch, TopicContext } from "../../topic.ts";

@@ -1,0 +1,38 @@
+// Says whose text may be interpreted, shows what it was read as, and gives a misspelled change no button.
+
+import { code, type Message } from "../core/messages/message.ts";
+import type { CommandInput, Reply } from "../core/ports/surface.ts";
+import { isRefusal, type Refusal } from "../core/refusal.ts";
+import { commandsIn, orCommands } from "../core/verbs/command-text.ts";
+import { commandText } from "./parse/command-text.ts";
+import type { Parsed } from "./parse/parsed.ts";
+
+/** Only what a person typed in Slack is interpreted. Runbooks, schedules and agents must be exact. */
+export const mayGuess = ({ isFromPerson, origin }: CommandInput): boolean =>
+  isFromPerson === true && origin.surface !== "form";
+
+/** The parser takes some questions for commands, and of their subject only the first word. */
+export const isQuestion = (text: string): boolean => /^\W*(?:why|what|whats|is|are)\b/i.test(text);
+
+/** Shows which command an answer came from, so that people can check it and learn it. */
+export function withCommandShown(reply: Reply, text: string, parsed: Parsed | Refusal): Reply {
+  if (reply.kind !== "message") return reply;
+  const isAsked = !isRefusal(parsed) && parsed.action.name !== "why" && isQuestion(text);
+  const ran =
+    reply.ran ?? (isAsked ? commandText(parsed.action, parsed.typed, { ...parsed, place: parsed }) : undefined);
+  if (ran === undefined) return reply;
+  const { parts } = reply.message;
+  const shown: Message = { ...reply.message, parts: [{ kind: "small", text: [code(`/ops ${ran}`)] }, ...parts] };
+  return { ...reply, message: shown };
+}
+
+/** A name that is only spelled like another gets no button for a change. The hint still names it. */
+export function withoutGuessedChange(parsed: Parsed | Refusal, refusal: Refusal): Refusal {
+  const isBySpelling = /^no-such-(?:target|namespace|kind)$/.test(refusal.code) && refusal.isOffer === undefined;
+  if (!isBySpelling || isRefusal(parsed) || parsed.action.kind === "read") return refusal;
+  const { choices = [], ...rest } = refusal;
+  const commands = choices.slice(0, 2).map(({ command }) => command);
+  return commands.length === 0 || commandsIn(rest.hint).length > 0
+    ? rest
+    : { ...rest, hint: `Did you mean ${orCommands(commands)}?` };
+}

@@ -1,0 +1,45 @@
+// Tells a reason that says when from one that says why.
+
+import { findTimes, maxLength, type Timed, withoutTimes } from "./times.ts";
+
+const small =
+  /\b(?:do|it|is|that|this|please|pls|only|just|but|and|or|then|not|now|yet|ideally|maybe|thanks|sharp)\b/gi;
+
+/** “tonight” and “once Ben agrees” are. “of tonight's sale” and “after the deploy it leaks” give a cause. */
+export function isOnlyTimeOrCondition(reason: string): boolean {
+  const times = findTimes(reason);
+  const rest = withoutTimes(reason, times).replaceAll(small, "");
+  return times.length > 0 && !/[\p{L}\p{N}]/u.test(rest) && !times.some(hasMainClause);
+}
+
+export interface TimedReason {
+  /** null if the reason gives none. */
+  readonly cause: string | null;
+  readonly when: string;
+}
+
+const lastClause = /^(.+?)(?:[,;]|(?= but )) *((?:but|only|do it|not before|tomorrow|tonight|later|in)\b[^,;]*)$/i;
+
+/** null for a reason that only says why. In “it leaks, but only after 22:00”, the last clause says when. */
+export function timeInReason(reason: string): TimedReason | null {
+  if (reason.length > maxLength) return null;
+  if (isOnlyTimeOrCondition(reason)) return { cause: null, when: reason };
+  const [, cause, when = ""] = lastClause.exec(reason) ?? [];
+  // “it crashes, but only when the cache is cold” goes on with the cause.
+  const isWhen =
+    isOnlyTimeOrCondition(when) && findTimes(when).every(({ kind }) => kind === "time" || /\bdo it\b/i.test(when));
+  return cause !== undefined && isWhen && !/\b(?:every|each|at night|days|ends)\b/i.test(when) ? { cause, when } : null;
+}
+
+const subject = "(?:it|we|i|they|there|nothing|nobody|everything|users|customers|pods|errors|requests|latency|memory)";
+const effect = String.raw`(?:\w+ed|crash\w*|fail(?:s|ing)?|leak\w*|broke\w*|hangs?|dies?|slow|stuck|down|keeps?|went|rose|doubl\w+|cannot|can't|won't)`;
+const mainClause = new RegExp(
+  [
+    String.raw`^(?:after|before|during|while) (?:the |an? |our )?(?!the |an? |our )\S+ (?:\S+ )*?(?:${subject} \S|(?!(?:is|has|was|gets|are) )\S+ (?:is |are )?(?!finished|completed|ended|landed|passed|merged|approved)${effect}\b)`,
+    String.raw`^\S+ (?:the |an? |our )?(?!the |an? |our )\S+ (?:\S+ )*?(?!(?:says?|and|or|that|confirms?|sure|the) )\S+ ${subject} (?!again\b|off\b|out\b|up\b)\S`,
+  ].join("|"),
+  "i",
+);
+
+const hasMainClause = ({ text }: Timed): boolean =>
+  /^(?:if|when|whenever|once|unless|until|after|before|during|while) /i.test(text) && mainClause.test(text);

@@ -1,0 +1,61 @@
+// Stops a command whose reason is only a time or a condition: it would run at once, and was meant for later.
+
+import type { Person } from "../core/person.ts";
+import type { CommandInput } from "../core/ports/surface.ts";
+import { type Refusal, refuse } from "../core/refusal.ts";
+import { reasonIn } from "../core/verbs/reason.ts";
+import type { Deps } from "./deps.ts";
+import { firstOf } from "./hooks.ts";
+import type { Parsed } from "./parse/parsed.ts";
+import { timeInReason } from "./parse/reason-time.ts";
+import { findTimes } from "./parse/times.ts";
+
+interface Asked {
+  readonly input: CommandInput;
+  readonly person: Person;
+}
+
+/** The words with which an incident is closed or reopened are its reason. */
+const isReason = ({ name, params }: Parsed["action"], key: string): boolean =>
+  params[key]?.usage.endsWith("REASON") || (key === "text" && /^incident (?:resolve|mitigate|reopen)$/.test(name));
+
+/** The reason, wherever the verb keeps it, and the command with another in its place. */
+function reasonOf(parsed: Parsed): readonly [reason: string | null, (cause: string | null) => Parsed] {
+  const key = Object.keys(parsed.typed).find((name) => isReason(parsed.action, name));
+  if (key === undefined) return [parsed.reason, (reason) => ({ ...parsed, reason })];
+  const { [key]: text = "", ...others } = parsed.typed;
+  // A delegation's reason follows its other terms.
+  const hasTerms = parsed.action.params[key]?.usage.includes("because") === true;
+  const terms = hasTerms ? text.replace(/\bbecause\b.*/is, "") : "";
+  const withCause = (cause: string | null): Parsed => {
+    const kept = hasTerms ? `${terms}because ${cause ?? "REASON"}` : cause;
+    return { ...parsed, typed: kept === null ? others : { ...others, [key]: kept } };
+  };
+  return [reasonIn(text.slice(terms.length)), withCause];
+}
+
+/** A stop must not be held up by words that don't put it off: “not today” is about the request that is cancelled. */
+function isStopForNow({ name }: Parsed["action"], when: string): boolean {
+  if (name === "cancel") return /^(?:not|wait|only)\b/i.test(when);
+  // These last for a time of their own, and “during the sale” says what it is for.
+  if (name === "freeze" || name === "silence") return /^(?:during|while|until|till?)\b/i.test(when);
+  return name === "halt" && findTimes(when).every(({ kind }) => kind === "end" || kind === "other");
+}
+
+/** Only what a person typed or filled in is checked. A feature can word the refusal, but not lift it. */
+export async function checkReason(
+  deps: Pick<Deps, "features" | "clock">,
+  parsed: Parsed,
+  { input, person }: Asked,
+): Promise<Refusal | null> {
+  const { action, typed } = parsed;
+  const saysWhen = "when" in action.params || (action.params.from?.usage === "TIME" && "from" in typed);
+  if (input.isFromPerson !== true || action.kind === "read" || parsed.dryRun || saysWhen) return null;
+  const [reason, withCause] = reasonOf(parsed);
+  const timed = reason === null ? null : timeInReason(reason);
+  if (timed === null || isStopForNow(action, timed.when)) return null;
+  const note = `“${timed.when.replaceAll("`", "'").replaceAll(/ +/g, " ")}” says when, not why. To do it now, give only the cause as the reason.`;
+  const later = { parsed: withCause(timed.cause), when: timed.when, note, now: deps.clock.now(), zone: person.zone };
+  const offer = await firstOf(deps, ({ guessing }) => guessing)?.offerForLater(later);
+  return offer ?? refuse("bad-argument", "Nothing was requested.", note);
+}

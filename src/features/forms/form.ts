@@ -1,0 +1,160 @@
+// Builds the form of any verb from its parameters, filled in with what is known.
+
+import { within } from "../../core/async/within.ts";
+import type { ObjectRef } from "../../core/kube/kube.ts";
+import type { Person } from "../../core/person.ts";
+import type { CommandInput, FieldOption, Form, FormField, FormValues } from "../../core/ports/surface.ts";
+import type { RoleConfig } from "../../core/records/access.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import { verbWord } from "../../core/verbs/verb-aliases.ts";
+import { mayShow } from "../../dispatch/decide/may-read.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
+import { statusRights } from "../../dispatch/lookups/health.ts";
+import { audienceOf } from "../../dispatch/lookups/readers.ts";
+import { commandText } from "../../dispatch/parse/command-text.ts";
+import type { Parsed } from "../../dispatch/parse/parsed.ts";
+import { resolveTarget } from "../../dispatch/parse/resolve.ts";
+import type { DefaultScope } from "../../dispatch/parse/target-query.ts";
+import { capitalized, hintOf, labelOf } from "./labels.ts";
+import { objectOption, revisionOptions, roleOptions } from "./options.ts";
+import { type Question, questionsOf } from "./questions.ts";
+import { textOf, withValues } from "./values.ts";
+
+export interface Asking {
+  readonly input: CommandInput;
+  readonly person: Person;
+  readonly parsed: Parsed;
+  readonly context: DefaultScope;
+}
+
+export async function formFor(handling: CommandDeps, asking: Asking, given: FormValues): Promise<Form> {
+  const { parsed } = asking;
+  const { action } = parsed;
+  const questions = questionsOf(action, given);
+  const found = await targetOf(handling, asking, { questions, given });
+  const values = found === null ? given : { ...given, [found.key]: found.option?.value ?? "" };
+  const fields = await Promise.all(questions.map((one) => fieldOf(handling, { ...asking, values }, one)));
+  const text = textOf(parsed);
+  const kept = text.slice(verbWord(action.name).length).trim();
+  const count = action.name === "scale" && found?.object ? await presentCount(handling, asking, found.object) : "";
+  return {
+    verb: action.name,
+    title: action.name === "cancel" ? "Cancel a request" : capitalized(verbWord(action.name)),
+    intro: `${action.summary}.${kept && ` With: ${kept}`}`,
+    submit: submitLabel(parsed),
+    text,
+    byParams: true,
+    reopen: escapedText(
+      commandText(action, found?.option ? { ...parsed.typed, [found.key]: found.option.value } : parsed.typed, {
+        ...parsed,
+        place: parsed,
+      }),
+    ),
+    fields: fields.map((field) => ({
+      ...field,
+      ...(field.name === "replicas" && count !== "" && { hint: `${count} ${field.hint}`.trim() }),
+      ...(field.name === found?.key && found.option && { options: [found.option] }),
+      ...(questions.some(({ picker }) => picker.kind === "revision" && picker.of === field.name) && { reloads: true }),
+    })),
+  };
+}
+
+function submitLabel({ action, dryRun }: Parsed): string {
+  if (action.name === "cancel") return "Cancel the request";
+  return action.kind === "change" && !dryRun ? "Request" : action.kind === "own" ? "Submit" : "Show";
+}
+
+/** The form must open within three seconds. */
+const countWithinMs = 300;
+
+/** From the watch cache, for somebody who may read its status. It names the workload, since another can be picked. */
+async function presentCount({ deps }: CommandDeps, { person }: Asking, object: ObjectRef): Promise<string> {
+  const overview = deps.clusters.get(object.cluster)?.overview({ kind: "workload", object });
+  const row = overview?.live === true ? overview.workloads[0] : undefined;
+  if (row === undefined) return "";
+  const mayRead = audienceOf(deps, [person])(statusRights(object)).catch(() => false);
+  return (await within(deps.clock, countWithinMs, mayRead, () => false))
+    ? `${object.name} has ${row.desired} now.`
+    : "";
+}
+
+/**
+ * The object that the typed name, the thread or the incident stands for. No option: the text is only a kind or a
+ * namespace. null leaves the text as it is.
+ */
+async function targetOf(
+  handling: CommandDeps,
+  { parsed, person, context }: Asking,
+  { questions, given }: { readonly questions: readonly Question[]; readonly given: FormValues },
+): Promise<{ readonly key: string; readonly option?: FieldOption; readonly object?: ObjectRef } | null> {
+  const { key, param } = questions.find((one) => one.param.target?.scope === "object") ?? {};
+  if (key === undefined || param?.target === undefined) return null;
+  const { action, cluster, namespace } = parsed;
+  const wanted = { verb: action.name, text: given[key], cluster, namespace, spec: param.target, context };
+  const target = await resolveTarget(handling.portsFor(person, action).clusters, { ...wanted, commandWith: () => "" });
+  if (isRefusal(target)) return target.code === "missing-argument" ? { key } : null;
+  const isShown = target.kind === "object" && mayShow(handling.deps, person, target);
+  return isShown ? { key, option: objectOption(target.object), object: target.object } : null;
+}
+
+type Filling = Asking & { readonly values: FormValues };
+
+async function fieldOf(handling: CommandDeps, filling: Filling, question: Question): Promise<FormField> {
+  const { parsed, person, values } = filling;
+  const { key, picker, isRequired } = question;
+  const initial = values[key] ?? "";
+  const field: FormField = {
+    name: key,
+    label: labelOf(parsed.action, question),
+    hint: hintOf(parsed.action, question),
+    kind: "text",
+    optional: !isRequired,
+    choices: [],
+    initial,
+  };
+  switch (picker.kind) {
+    case "text":
+      return field;
+    case "name": {
+      const isInCluster = ({ bound }: RoleConfig): boolean => bound.kind !== "membership";
+      const needsPlace = parsed.action.name === "grant" && handling.deps.inForce().access.roles.every(isInCluster);
+      return { ...field, kind: "search", ...(needsPlace && { optional: false, hint: "" }) };
+    }
+    case "place":
+    case "request":
+    case "grant":
+    case "duration":
+      return { ...field, kind: "search" };
+    case "person": {
+      const isSelf = /^(me|myself)$/i.test(initial) || (initial === "" && parsed.action.name === "grant");
+      return { ...field, kind: "person", initial: isSelf ? `@${person.account.userId}` : initial };
+    }
+    case "choice":
+      return withOptions(
+        field,
+        picker.choices.map((value) => ({ value, label: value })),
+      );
+    case "role":
+      return withOptions(field, roleOptions(handling.deps, person));
+    case "revision": {
+      const history = handling.deps.verbs.get(picker.history);
+      const name = values[picker.of] ?? "";
+      if (history === undefined || name === "")
+        return { ...field, hint: `${field.hint} Revisions are listed after your choice above.` };
+      const reader = { ...filling, channelId: filling.input.origin.channelId };
+      const options = await revisionOptions(
+        handling,
+        reader,
+        withValues({ ...parsed, action: history }, { [picker.of]: name }),
+      );
+      return { ...withOptions(field, options), dependsOn: picker.of };
+    }
+  }
+}
+
+/** A typed value that is no option stays as text, so that it is neither lost nor replaced. */
+function withOptions(field: FormField, options: readonly FieldOption[]): FormField {
+  const fits = options.some(({ value }) => field.initial === "" || value === field.initial);
+  return fits ? { ...field, kind: "choice", options } : field;
+}

@@ -1,0 +1,75 @@
+// Words a form's labels and hints for people, from the parameters' names and summaries.
+
+import type { AnyAction } from "../../core/verbs/action.ts";
+import { flagName } from "../../dispatch/parse/usage.ts";
+import { sampleOf } from "../../dispatch/parse/whole-command.ts";
+import type { Question } from "./questions.ts";
+
+const byPlaceholder: ReadonlyMap<string, string> = new Map([
+  ["DURATION", "For how long"],
+  ["PERSON", "Who"],
+  ["@PERSON", "Who"],
+  ["SCOPE", "Where"],
+  ["PLACE", "Where"],
+  ["REVISION", "Revision"],
+  ["REQUEST", "Request"],
+  ["GRANT", "Access"],
+  ["REASON", "Reason"],
+  ["DATE", "New date"],
+  ["TS", "Message"],
+  ["MATCHERS", "Which alerts"],
+  ["CONTAINER=IMAGE", "New image"],
+  ["pods|nodes", "Pods or nodes"],
+]);
+
+/** By verb and parameter, or by the first word of a family of verbs. */
+const byParam: ReadonlyMap<string, string> = new Map([
+  ["run.target", "Runbook or CronJob"],
+  ["incident checklist.name", "Checklist"],
+  ["unfreeze.name", "Freeze"],
+  ["can-i.verb", "Command"],
+  ["followup.id", "Follow-up"],
+  ["unsilence.id", "Silence"],
+  ["incident merge.into", "Into which incident"],
+  ["helm diff.from", "From revision"],
+  ["helm diff.to", "To revision"],
+  ["helm upgrade.set", "Values"],
+  ["promotion.from", "From environment"],
+  ["promotion.to", "To environment"],
+  ["shorten.to", "New length"],
+  ["extend.for", "How much longer"],
+  ...["validate", "quarantine", "unquarantine"].map((verb) => [`${verb}.target`, "Dataset"] as const),
+  ...["sync", "suspend", "unsuspend"].map((verb) => [`${verb}.target`, "App"] as const),
+  ["spark.target", "Spark application"],
+  ["backup.target", "Backup schedule"],
+]);
+
+export const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
+export function labelOf({ name }: AnyAction, { key, param }: Question): string {
+  const [family] = name.split(" ");
+  const own = byParam.get(`${name}.${key}`) ?? byParam.get(`${family}.${key}`);
+  if (param.target !== undefined && param.target.scope !== "object") return "Where";
+  if (own !== undefined) return own;
+  if (param.target === undefined && param.usage !== "TARGET")
+    return (param.usage === "DURATION" && key !== "for" ? undefined : byPlaceholder.get(param.usage)) ?? formatKey(key);
+  // "the workload or Rollout"
+  const kinds = /^(?:the|an?) ([^,;]{1,40})(?:,|$)/.exec(param.summary)?.[1];
+  return key === "target" && kinds !== undefined ? capitalized(kinds.replace(/ or an? /, " or ")) : formatKey(key);
+}
+
+const formatKey = (key: string): string => capitalized(flagName(key).replaceAll("-", " "));
+
+const aboutTyping = /[,;] in quotes.*|, …$|^which revision; |^how long(: 30m, 2h$|; )/;
+
+/** "" where the summary would only repeat the label, or explain how to type what is picked here. */
+export function hintOf(action: AnyAction, question: Question): string {
+  const { key, param, picker, isRequired } = question;
+  if (["person", "role", "choice", "request", "grant"].includes(picker.kind)) return "";
+  if ((picker.kind === "name" && isRequired) || param.target?.endsText !== undefined) return "";
+  const repeats = param.summary.replace(/^(the|an?) /, "").toLowerCase() === labelOf(action, question).toLowerCase();
+  const summary = repeats || param.summary === "why" ? "" : param.summary.replace(aboutTyping, "");
+  const needsSample = picker.kind === "text" && isRequired && param.usage !== "N" && !/such as|:/.test(summary);
+  const sample = needsSample && key !== "reason" ? sampleOf(action, key) : undefined;
+  return [summary && `${capitalized(summary)}.`, sample && `For example: ${sample}`].filter(Boolean).join(" ");
+}

@@ -1,0 +1,58 @@
+// Lists the waiting requests and the active access that a person can pick in a form.
+
+import { decidePolicy } from "../../approvals/policy/policy.ts";
+import type { Person } from "../../core/person.ts";
+import type { FieldOption } from "../../core/ports/surface.ts";
+import { formatRequester } from "../../core/records/agent.ts";
+import type { Request } from "../../core/records/request.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import { checkEverAllowed } from "../../dispatch/decide/ever-allowed.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
+import { invoke } from "../../dispatch/parse/invoke.ts";
+import { parse } from "../../dispatch/parse/parse.ts";
+import { questionOfRead } from "../../dispatch/plan/question.ts";
+import { Visibility } from "../../dispatch/privacy/visibility.ts";
+
+const limit = 100;
+
+/** The person's own come first. Those of others are what `approvals` would show them. */
+export async function requestOptions(
+  handling: CommandDeps,
+  person: Person,
+  { name }: AnyAction,
+): Promise<readonly FieldOption[]> {
+  const { deps } = handling;
+  const { userId } = person.account;
+  const filter = { states: ["planned", "pending", "approved"], limit } as const;
+  const own = await deps.store.requests.list({ ...filter, requesterUserId: userId });
+  const all = name !== "remind" && (await mayListAll(handling, person)) ? await deps.store.requests.list(filter) : [];
+  const others = all.filter(({ requester }) => requester.userId !== userId);
+  const inIncidents = others.filter(({ incident }) => incident !== undefined).map(({ id }) => id);
+  const sight = new Visibility(deps, { person, channelId: "", isShared: false });
+  const hidden = inIncidents.length === 0 ? null : await sight.hidden(inIncidents);
+  return [...own, ...others.filter(({ id }) => hidden?.has(id) !== true)].map(optionOf);
+}
+
+const optionOf = ({ id, plan, requester }: Request): FieldOption => ({
+  value: id,
+  label: plan.title,
+  detail: `${id}, requested by ${formatRequester(requester)}`,
+});
+
+async function mayListAll(handling: CommandDeps, person: Person): Promise<boolean> {
+  const { deps } = handling;
+  const parsed = parse("approvals", deps.verbs);
+  if (isRefusal(parsed) || checkEverAllowed(deps, parsed.action, person) !== null) return false;
+  const { clusters } = handling.portsFor(person, parsed.action);
+  const invoked = await invoke(clusters, parsed, { objects: [], cluster: null, namespace: null });
+  if (isRefusal(invoked)) return false;
+  const question = questionOfRead(deps.clusters, invoked, { person, now: deps.clock.now(), dryRun: false }, null);
+  return decidePolicy(deps.policy(), question).kind !== "deny";
+}
+
+export async function grantOptions({ store }: Deps, { account }: Person): Promise<readonly FieldOption[]> {
+  const grants = await store.grants.list({ states: ["active"], beneficiaryUserId: account.userId, limit });
+  return grants.map(({ id, role, where }) => ({ value: id, label: `${role} ${where}`, detail: id }));
+}

@@ -1,0 +1,163 @@
+// Lists the options of a form's pickers. Each list holds only what its reader may read or ask for.
+
+import { matchesAnyWildcard } from "../../approvals/policy/glob.ts";
+import { mayEverUse } from "../../approvals/policy/may-ever.ts";
+import { decidePolicy } from "../../approvals/policy/policy.ts";
+import { type ObjectRef, resourceName, typedName } from "../../core/kube/kube.ts";
+import type { Person } from "../../core/person.ts";
+import type { Policy, Rule } from "../../core/policy/policy.ts";
+import type { FieldOption } from "../../core/ports/surface.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { formatDuration, parseDuration } from "../../core/time/duration.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
+import { checkEverAllowed } from "../../dispatch/decide/ever-allowed.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
+import { invoke } from "../../dispatch/parse/invoke.ts";
+import type { Parsed } from "../../dispatch/parse/parsed.ts";
+import type { DefaultScope } from "../../dispatch/parse/target-query.ts";
+import { pickPorts } from "../../dispatch/plan/prepare.ts";
+import { questionOfRead } from "../../dispatch/plan/question.ts";
+import { type KnownName, knownNames, matchNames } from "../guessing/names/known-names.ts";
+import { capitalized } from "./labels.ts";
+import { grantOptions, requestOptions } from "./open-requests.ts";
+import type { Picker } from "./picker.ts";
+
+/** In the field that also offers CronJobs, a runbook has this before its name. */
+export const runbookMark = "runbook/";
+
+interface Search {
+  readonly action: AnyAction;
+  readonly picker: Picker;
+  readonly query: string;
+}
+
+/** The best matches first. */
+export async function searchOptions(
+  handling: CommandDeps,
+  person: Person,
+  { action, picker, query }: Search,
+): Promise<readonly FieldOption[]> {
+  if (picker.kind === "duration") return containing(durations(handling.deps, action), query);
+  if (picker.kind === "place") return containing(await places(handling, person, action), query);
+  if (picker.kind === "request") return containing(await requestOptions(handling, person, action), query);
+  if (picker.kind === "grant") return containing(await grantOptions(handling.deps, person), query);
+  if (picker.kind !== "name") return [];
+  const names = (await knownNames(handling, person, picker.names))
+    .filter(({ object }) => !object || picker.resources.length === 0 || picker.resources.includes(resourceName(object)))
+    .toSorted((a, b) => Number(b.kind === "runbook") - Number(a.kind === "runbook") || a.name.localeCompare(b.name));
+  const optionOf = (one: KnownName): FieldOption => nameOption(one, picker.names.length > 1);
+  return [...matchNames(names, query).map(optionOf), ...containing(names.map(optionOf), query)];
+}
+
+function containing(options: readonly FieldOption[], query: string): readonly FieldOption[] {
+  const words = query.toLowerCase().split(" ");
+  return options.filter(({ label, value }) => words.every((word) => `${label} ${value}`.toLowerCase().includes(word)));
+}
+
+export function objectOption(object: ObjectRef): FieldOption {
+  const { cluster, namespace, name, kind } = object;
+  const label = `${namespace === null ? "" : `${namespace}/`}${name} on ${cluster}`;
+  return { value: typedName(object), label, detail: kind.kind };
+}
+
+function nameOption({ kind, name, cluster, namespace, typed, object }: KnownName, isMixed: boolean): FieldOption {
+  if (object !== undefined) return objectOption(object);
+  if (kind === "release")
+    return { value: `${cluster}:${namespace}/${name}`, label: `${namespace}/${name} on ${cluster}` };
+  const value = kind === "runbook" && isMixed ? `${runbookMark}${name}` : typed;
+  return { value, label: kind === "namespace" ? `${name} on ${cluster}` : name, detail: capitalized(kind) };
+}
+
+async function places(handling: CommandDeps, person: Person, { name }: AnyAction): Promise<readonly FieldOption[]> {
+  const clusters = handling.deps.clusters.all();
+  const namespaces = await knownNames(handling, person, ["namespace"]);
+  const option = (value: string, detail: string): FieldOption => ({ value, label: value, detail });
+  return [
+    ...clusters.flatMap(({ environment }) => (environment === "" ? [] : [option(environment, "Environment")])),
+    ...clusters.map((cluster) => option(cluster.name, "Cluster")),
+    ...namespaces.map((one) => option(`${one.cluster}/${one.name}`, "Namespace")),
+    ...(name === "freeze" ? [option("everything", "All clusters")] : []),
+  ];
+}
+
+const usualLengths = [
+  ["15m", "15 minutes"],
+  ["30m", "30 minutes"],
+  ["1h", "1 hour"],
+  ["2h", "2 hours"],
+  ["4h", "4 hours"],
+  ["8h", "8 hours"],
+  ["1d", "1 day"],
+  ["3d", "3 days"],
+  ["7d", "7 days"],
+] as const;
+
+function durations(deps: Deps, { intent }: AnyAction): readonly FieldOption[] {
+  const limits = intent === "grant" ? deps.inForce().access.roles.map(({ maxForMs }) => maxForMs) : [Infinity];
+  return usualLengths
+    .filter(([value]) => (parseDuration(value) ?? 0) <= Math.max(...limits))
+    .map(([value, label]) => ({ value, label }));
+}
+
+/** Whether some rule could allow it to the person in some place, if need be after a sign-in. */
+export function mayUse(
+  policy: Policy,
+  { name, kind, system }: Pick<AnyAction, "name" | "kind" | "system">,
+  person: Person,
+): boolean {
+  const groups = [...person.groups, ...(person.unknownGroups ?? [])];
+  return mayEverUse(policy, name, kind, { ...person, assurance: "linked-step-up", groups }, system);
+}
+
+export function roleOptions(deps: Deps, person: Person): readonly FieldOption[] {
+  const policy = deps.policy();
+  return deps
+    .inForce()
+    .access.roles.filter(({ name }) => {
+      const rules = policy.rules.flatMap((rule) => aboutRole(rule, name));
+      return mayUse({ ...policy, rules }, { name: "grant", kind: "change" }, person);
+    })
+    .map(({ name, title, maxForMs }) => ({
+      value: name,
+      label: name,
+      detail: `Up to ${formatDuration(maxForMs)}. ${title}`,
+    }));
+}
+
+/** The rule without its condition on the role if this role meets that, and nothing if it does not. */
+function aboutRole(rule: Rule, name: string): readonly Rule[] {
+  const { role, ...args } = rule.match.args;
+  return role === undefined || matchesAnyWildcard(role, name) ? [{ ...rule, match: { ...rule.match, args } }] : [];
+}
+
+interface Reader {
+  readonly person: Person;
+  readonly channelId: string;
+  readonly context: DefaultScope;
+}
+
+/** What `history` or `helm history` would show this person. Empty where it would be refused. */
+export async function revisionOptions(
+  handling: CommandDeps,
+  { person, channelId, context }: Reader,
+  history: Parsed,
+): Promise<readonly FieldOption[]> {
+  const { deps } = handling;
+  const { action } = history;
+  if (checkEverAllowed(deps, action, person) !== null) return [];
+  const all = handling.portsFor(person, action);
+  const ports = pickPorts(all, action.needs);
+  const invoked = await invoke(all.clusters, history, context);
+  if (isRefusal(invoked)) return [];
+  const looked = (await action.looksAt?.(ports, invoked.args)) ?? null;
+  if (isRefusal(looked)) return [];
+  const now = deps.clock.now();
+  const question = questionOfRead(deps.clusters, invoked, { person, now, dryRun: false }, looked);
+  if (decidePolicy(deps.policy(), question).kind === "deny") return [];
+  const asked: CommandContext = { person, channelId, requestedAt: now, isShared: false };
+  const facts = await action.observe?.(ports, invoked.args, asked);
+  handling.reads.note(person, action.name, channelId, isRefusal(facts) ? "refused" : "ok");
+  return isRefusal(facts) ? [] : (action.revisions?.(facts, now) ?? []);
+}

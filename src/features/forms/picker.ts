@@ -1,0 +1,87 @@
+// Chooses how a form asks for a parameter, from the kinds of its target or from its placeholder.
+
+import { appResources } from "../../core/kube/gitops-app.ts";
+import { severities } from "../../core/records/incident.ts";
+import { runRunbookVerb } from "../../core/records/run.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import type { Param, TargetSpec } from "../../core/verbs/params.ts";
+import { rolloutResource, takesRollouts } from "../../kubernetes/argo-rollout.ts";
+import { applications } from "../../kubernetes/spark/application.ts";
+import type { NameKind } from "../guessing/names/known-names.ts";
+
+export type Picker =
+  /** `resources`: empty for any. */
+  | { readonly kind: "name"; readonly names: readonly NameKind[]; readonly resources: readonly string[] }
+  /** `of` is the field that names the object, and `history` the read that lists its revisions. */
+  | { readonly kind: "revision"; readonly of: string; readonly history: string }
+  | { readonly kind: "choice"; readonly choices: readonly string[] }
+  /** `place`: where a freeze or a window applies. */
+  | { readonly kind: "place" | "role" | "request" | "grant" | "duration" | "person" | "text" };
+
+const names = (...kinds: readonly NameKind[]): Picker => ({ kind: "name", names: kinds, resources: [] });
+const choice = (...choices: readonly string[]): Picker => ({ kind: "choice", choices });
+
+const byPlaceholder: ReadonlyMap<string, Picker> = new Map<string, Picker>([
+  ["DURATION", { kind: "duration" }],
+  ["PERSON", { kind: "person" }],
+  ["@PERSON", { kind: "person" }],
+  ["REQUEST", { kind: "request" }],
+  ["GRANT", { kind: "grant" }],
+  ["ROLE", { kind: "role" }],
+  ["SCOPE", { kind: "place" }],
+  ["PLACE", { kind: "place" }],
+  ["RELEASE", names("release")],
+  ["TARGET", names("workload", "rollout", "namespace", "cluster")],
+  ["P0..P3", choice(...severities)],
+  ["METHOD", choice("GET", "POST", "PUT", "PATCH", "DELETE")],
+  ["FAULT", choice("service-down", "low-capacity")],
+]);
+
+/** By verb and parameter, where the placeholder says too little. */
+const byParam: ReadonlyMap<string, Picker> = new Map<string, Picker>([
+  [`${runRunbookVerb}.runbook`, names("runbook")],
+  ["run.target", names("runbook", "cronjob")],
+  // Their requests no longer wait.
+  ["review.request", { kind: "text" }],
+  ["canary stop.id", { kind: "text" }],
+  ["watch.until", choice("healthy")],
+  ["incident role.role", choice("lead", "communications", "scribe")],
+  ...["validate", "quarantine", "unquarantine"].map((verb) => [`${verb}.target`, names("dataset")] as const),
+  ...["rollback", "undo"].map(
+    (verb) => [`${verb}.to`, { kind: "revision", of: "target", history: "history" }] as const,
+  ),
+  ...["helm rollback.revision", "helm values.revision", "helm diff.from", "helm diff.to"].map(
+    (key) => [key, { kind: "revision", of: "release", history: "helm history" }] as const,
+  ),
+]);
+
+export function pickerOf({ name }: AnyAction, key: string, { target, usage }: Param<unknown>): Picker {
+  const own = byParam.get(`${name}.${key}`);
+  if (own !== undefined) return own;
+  if (target !== undefined) return targetPicker(target);
+  if (/^[a-z-]+(\|[a-z-]+)+$/.test(usage)) return choice(...usage.split("|"));
+  return byPlaceholder.get(usage) ?? { kind: "text" };
+}
+
+const listedAs: readonly (readonly [NameKind, readonly string[]])[] = [
+  ["workload", ["deployments.apps", "statefulsets.apps", "daemonsets.apps"]],
+  ["rollout", [rolloutResource]],
+  ["job", ["jobs.batch"]],
+  ["cronjob", ["cronjobs.batch"]],
+  ["spark", [applications]],
+  ["app", appResources],
+  ["node", ["nodes"]],
+];
+
+/** Nobody lists the names of other kinds, such as Secrets, so those are typed. */
+function targetPicker(spec: TargetSpec): Picker {
+  if (spec.scope === "place") return names("namespace", "cluster");
+  const resources = spec.kinds.length === 0 ? [] : [...spec.kinds, ...(takesRollouts(spec) ? [rolloutResource] : [])];
+  const kinds = listedAs
+    .filter(([, all]) => resources.length === 0 || all.some((resource) => resources.includes(resource)))
+    .map(([kind]) => kind);
+  const scopes = spec.scope === "object" ? [] : (["namespace", "cluster"] as const);
+  return kinds.length + scopes.length === 0
+    ? { kind: "text" }
+    : { kind: "name", names: [...kinds, ...scopes], resources };
+}

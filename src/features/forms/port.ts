@@ -1,0 +1,90 @@
+// Answers what open forms ask: the list of verbs, a verb's form, and the options of a picker.
+
+import type { Person } from "../../core/person.ts";
+import type { CommandInput, FieldOption, Forms, OptionGroup, Reply, Suggestion } from "../../core/ports/surface.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { AnyAction } from "../../core/verbs/action.ts";
+import { verbWord } from "../../core/verbs/verb-aliases.ts";
+import { commandContextOf } from "../../dispatch/command-context.ts";
+import { checkEverAllowed } from "../../dispatch/decide/ever-allowed.ts";
+import type { Deps } from "../../dispatch/deps.ts";
+import { guard } from "../../dispatch/guard.ts";
+import { handle } from "../../dispatch/handle.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
+import { defaultScopeOf } from "../../dispatch/parse/default-scope.ts";
+import { parse } from "../../dispatch/parse/parse.ts";
+import { personRate } from "../../dispatch/rate.ts";
+import { refusal } from "../../dispatch/refused.ts";
+import { formFor } from "./form.ts";
+import { mayUse, searchOptions } from "./options.ts";
+import { allQuestions } from "./questions.ts";
+import { cleaned, valuesOf } from "./values.ts";
+
+/** Slack asks again as a person types. This is apart from the limit on commands, so that searching uses none up. */
+export const searchesPerMinute = 120;
+
+export function makeForms(handling: CommandDeps): Forms {
+  const { deps } = handling;
+  const rate = personRate("searches", searchesPerMinute);
+  const as = <T>(userId: string, work: (person: Person) => Promise<T | Refusal>): Promise<T | Refusal> =>
+    guard(deps, async () => {
+      const person = (await rate.take(userId)) ?? (await deps.people.person(userId));
+      return isRefusal(person) ? person : work(person);
+    });
+  const orNone = <T>(found: readonly T[] | Refusal): readonly T[] => (isRefusal(found) ? [] : found);
+  return {
+    verbs: async ({ account }) => orNone(await as(account.userId, async (person) => verbsFor(deps, person))),
+    suggest: async ({ account }, wanted) =>
+      orNone(await as(account.userId, (person) => suggest(handling, person, wanted))),
+    async open(input) {
+      const reply = await as(input.origin.account.userId, (person) => openForm(handling, person, input));
+      return isRefusal(reply) ? refusal(reply) : reply;
+    },
+  };
+}
+
+function verbsFor(deps: Deps, person: Person): readonly OptionGroup[] {
+  const usable = [...deps.verbs.values()]
+    .filter(({ system }) => system === undefined || deps.systems.instances(system).length > 0)
+    .filter((action) => mayUse(deps.policy(), action, person));
+  return [...Map.groupBy(usable, ({ group = "Other" }) => group)].map(([title, actions]) => ({
+    title,
+    options: actions.map(({ name, summary }) => ({ value: name, label: `${verbWord(name)}: ${summary}` })),
+  }));
+}
+
+async function suggest(
+  handling: CommandDeps,
+  person: Person,
+  { verb, field, query }: Suggestion,
+): Promise<readonly FieldOption[]> {
+  const action = handling.deps.verbs.get(verb);
+  if (action === undefined || checkEverAllowed(handling.deps, action, person) !== null) return [];
+  const picker = allQuestions(action).find(({ key }) => key === field)?.picker;
+  return picker === undefined ? [] : searchOptions(handling, person, { action, picker, query: query.trim() });
+}
+
+/** Typed alone, these verbs do nothing but open a form of their own. */
+function hasOwnForm({ kind, form, params }: AnyAction): boolean {
+  const all = Object.values(params);
+  if (all.some(({ place }) => place === "document")) return true;
+  return kind === "own" && form !== undefined && all.every(({ optional }) => optional);
+}
+
+/** Shows the form even if the command is complete. */
+export async function openForm(handling: CommandDeps, person: Person, input: CommandInput): Promise<Reply> {
+  const { deps } = handling;
+  const { origin } = input;
+  const parsed = parse(input.text, deps.verbs);
+  if (isRefusal(parsed)) return refusal(parsed);
+  if (hasOwnForm(parsed.action) && input.text === parsed.action.name) return handle(handling, input, parsed);
+  const channel = checkEverAllowed(deps, parsed.action, person) ?? (await deps.people.channel(origin.channelId));
+  if (isRefusal(channel)) return refusal(channel);
+  const here = await commandContextOf(deps, input, { parsed, person, channel });
+  if (isRefusal(here)) return refusal(here);
+  // Anybody can name a channel in a form, so a private incident's service is not filled in.
+  const service = here.incident?.isPrivate === false ? here.incident.service : null;
+  const context = await defaultScopeOf(deps, origin, { channelName: channel.name, service });
+  const values = input.values === undefined ? valuesOf(parsed) : cleaned(parsed, input.values);
+  return { kind: "form", form: await formFor(handling, { input, person, parsed, context }, values) };
+}

@@ -1,0 +1,112 @@
+// Handles a submitted form as its command, and says under which field a refusal belongs.
+
+import type { CommandInput, FormValues, Reply } from "../../core/ports/surface.ts";
+import { runRunbookVerb } from "../../core/records/run.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { RefusalCode } from "../../core/refusal-codes.ts";
+import { credentialKinds, credentialRefusal } from "../../core/secrets/credentials.ts";
+import { reportCredential } from "../../dispatch/credentials.ts";
+import { handle } from "../../dispatch/handle.ts";
+import type { CommandDeps } from "../../dispatch/handling.ts";
+import { parse } from "../../dispatch/parse/parse.ts";
+import type { Parsed, Verbs } from "../../dispatch/parse/parsed.ts";
+import { runbookMark } from "./options.ts";
+import type { Picker } from "./picker.ts";
+import { allQuestions } from "./questions.ts";
+import { checkValues, cleaned, withValues } from "./values.ts";
+
+export async function handleForm(handling: CommandDeps, input: CommandInput): Promise<Reply> {
+  const { deps } = handling;
+  const { origin, values: submitted = {} } = input;
+  const bare = parse(input.text, deps.verbs);
+  if (isRefusal(bare)) return { kind: "refusal", refusal: bare };
+  const values = cleaned(bare, submitted);
+  for (const [key, value] of Object.entries(values)) {
+    const leak = credentialRefusal("form", credentialKinds(value));
+    if (leak === null) continue;
+    const limited = await handling.commandRate.take(origin.account.userId);
+    if (limited === null) await reportCredential(deps, origin, { command: bare.action.name, refusal: leak });
+    return refusalAt(bare, new Map([[key, leak]]), leak);
+  }
+  const wrong = checkValues(bare, values);
+  const [first] = wrong.values();
+  if (first !== undefined) return refusalAt(bare, wrong, first);
+  const parsed = asRunbook(withValues(bare, withMe(bare, values, origin.account.userId)), deps.verbs);
+  const reply = await handle(handling, input, withOwnTarget(parsed));
+  if (reply.kind !== "refusal") return reply;
+  const field = fieldOf(bare, { submitted, values }, reply.refusal);
+  return field === undefined ? reply : refusalAt(bare, new Map([[field, reply.refusal]]), reply.refusal);
+}
+
+/** Rules may match `person: me`, and a picker knows only ids. */
+function withMe({ action }: Parsed, values: FormValues, userId: string): FormValues {
+  const own = allQuestions(action).filter(
+    ({ key, param, picker }) =>
+      picker.kind === "person" && values[key] === `@${userId}` && !isRefusal(param.read("me")),
+  );
+  return { ...values, ...Object.fromEntries(own.map(({ key }) => [key, "me"])) };
+}
+
+/** In `search timeout checkout` a last word that names nothing is text. A form has a field for each. */
+function withOwnTarget(parsed: Parsed): Parsed {
+  const { action } = parsed;
+  const { target } = action.params;
+  if (target?.target?.endsText === undefined) return parsed;
+  const { endsText: _, ...spec } = target.target;
+  return { ...parsed, action: { ...action, params: { ...action.params, target: { ...target, target: spec } } } };
+}
+
+/** As when it is typed, `run` starts a runbook unless its target says that it is a CronJob. */
+function asRunbook(parsed: Parsed, verbs: Verbs): Parsed {
+  const action = verbs.get(runRunbookVerb);
+  const { target = "" } = parsed.typed;
+  const runbook = target.startsWith(runbookMark) ? target.slice(runbookMark.length) : target;
+  if (parsed.action.name !== "run" || action === undefined || !/^[^/:]+$/.test(runbook)) return parsed;
+  return { ...parsed, action, typed: { runbook } };
+}
+
+const pickerByCode: ReadonlyMap<RefusalCode, Picker["kind"]> = new Map([
+  ["no-such-role", "role"],
+  ["too-long", "duration"],
+  ["too-short", "duration"],
+  ["no-such-revision", "revision"],
+  ["not-a-member", "person"],
+]);
+
+const aboutNames: readonly RefusalCode[] = [
+  ...(["no-such-target", "no-such-namespace", "no-such-cluster", "no-such-kind"] as const),
+  ...(["ambiguous-target", "wrong-kind", "missing-argument"] as const),
+];
+
+/** A refusal of the whole command, such as a freeze, stands under the first field. */
+function fieldOf(
+  { action }: Parsed,
+  { submitted, values }: { readonly submitted: FormValues; readonly values: FormValues },
+  { code, message }: Refusal,
+): string | undefined {
+  const shown = allQuestions(action).filter(({ key }) => Object.hasOwn(submitted, key));
+  const isAboutReason = code === "reason-required" || code === "reason-pattern";
+  const question =
+    shown.find(({ key }) => isAboutReason && key === "reason") ??
+    shown.find(({ picker }) => picker.kind === pickerByCode.get(code)) ??
+    shown.find(({ picker }) => aboutNames.includes(code) && (picker.kind === "name" || picker.kind === "place")) ??
+    shown.find(({ key }) => key !== "reason" && message.includes(`“${values[key]}”`)) ??
+    shown.find(({ key, picker }) => code === "already-so" && key in values && picker.kind === "revision") ??
+    shown.find(({ picker }) => picker.kind !== "person");
+  return question?.key ?? Object.keys(submitted)[0];
+}
+
+function refusalAt({ action }: Parsed, wrong: ReadonlyMap<string, Refusal>, refusal: Refusal): Reply {
+  const atFields = Object.fromEntries([...wrong].map(([key, one]) => [key, errorText(action.name, one)]));
+  return { kind: "refusal", refusal: { ...refusal, atFields } };
+}
+
+/** Without the command to retype, since the value is corrected in place. A field has no room for a menu. */
+function errorText(verb: string, { code, message, hint, choices = [] }: Refusal): string {
+  if (hint === "Add it to the command.") return "Fill in this field.";
+  const advice = hint.replace(/(?:^| )(?:Type|Example:) `\/ops ([^`]*)`(?:\.|$)/g, (whole, command: string) =>
+    command.startsWith(`${verb} `) ? "" : whole,
+  );
+  const names = code === "ambiguous-target" ? ` They are: ${choices.map(({ label }) => label).join(", ")}.` : "";
+  return `${message}${names} ${advice}`.trim();
+}

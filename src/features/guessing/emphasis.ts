@@ -1,0 +1,42 @@
+// Reads a refused command once more without bold, italics, strikethrough and the punctuation of a sentence.
+// These marks may mean something else, as in `restart *cart*`, so a change is only offered.
+
+import type { Reply } from "../../core/ports/surface.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { commandText } from "../../dispatch/parse/command-text.ts";
+import { parse } from "../../dispatch/parse/parse.ts";
+import type { Verbs } from "../../dispatch/parse/parsed.ts";
+import { hasValidArgs } from "../../dispatch/parse/positional-args.ts";
+import { type Asked, replyToGuess } from "./reply.ts";
+
+const aroundVerb = /^\s*[*_~]{1,3}([a-z`/].*?)[*_~]{1,3}[.!]?(?=\s|$)/is;
+/** A single `*` is a wildcard, which no verb takes. */
+const paired = /(?<!\S)[*_~]{1,3}[\w`].*[\w`][*_~]{1,3}[.,;!?]*(?!\S)/s;
+
+/** Returns the command without those marks, or null if it has none or stays invalid. Patterns and reasons keep theirs. */
+export function withoutEmphasis(slackText: string, verbs: Verbs): string | null {
+  const text = slackText.replace(aroundVerb, "$1");
+  const parsed = parse(text, verbs);
+  if (isRefusal(parsed)) return null;
+  const marks = paired.test(text) ? /^[*_~`]+|[*_~`]*[.,;!?]*$/g : /[.,;!?]+$/g;
+  const bare = (word: string): string => word.replace(marks, "");
+  const { action, cluster, namespace } = parsed;
+  const typed = Object.fromEntries(
+    Object.entries(parsed.typed).map(([key, value]) => {
+      const param = action.params[key];
+      return [key, param?.place === "target" || isRefusal(param?.read(value)) ? bare(value) : value];
+    }),
+  );
+  const place = { cluster: cluster && bare(cluster), namespace: namespace && bare(namespace) };
+  const command = commandText(action, typed, { ...parsed, place });
+  const isSame = text === slackText && command === commandText(action, parsed.typed, { ...parsed, place: parsed });
+  return isSame || !hasValidArgs(action, typed) ? null : command;
+}
+
+const maxLength = 1_000;
+
+export async function replyWithoutEmphasis(asked: Asked): Promise<Reply | null> {
+  const { input, verbs } = asked;
+  const command = input.text.length > maxLength ? null : withoutEmphasis(input.text, verbs);
+  return command === null ? null : replyToGuess(asked, { commands: [command], isSure: true });
+}

@@ -1,0 +1,52 @@
+// Decides whether a line that begins with a verb is a phrase, or a command with a mistake whose refusal should stand.
+
+import type { Failed } from "../../dispatch/handling.ts";
+import { isQuestion } from "../../dispatch/inexact-text.ts";
+import { exceptionIn } from "../../dispatch/parse/extra-words.ts";
+import type { Parsed } from "../../dispatch/parse/parsed.ts";
+import type { Understood } from "./phrases/understand.ts";
+
+/** Nobody puts flags or `KEY=VALUE` into a sentence that begins with a verb. Free text is its verb's own. */
+export function isCommandLine({ parsed, code }: Failed, text: string): boolean {
+  if (code === "no-such-verb") return false;
+  const hasProse = "action" in parsed && Object.values(parsed.action.params).some(({ isProse }) => isProse);
+  return hasProse || /=|(?<!\S)--?[a-z]/i.test(text.replace(/\bbecause\b.*/is, ""));
+}
+
+interface Lines {
+  readonly text: string;
+  readonly typed: Parsed;
+  readonly meant: Parsed;
+  readonly isRefused: boolean;
+}
+
+/** The parser takes them for arguments: `scale up checkout`, `cancel my request`. */
+const stopWordPattern =
+  /^(?:(?:a|an|the|my|me|it|this|that|all|any|some|up|down|in|out|on|off|to|for|of|about|from|now|please|pls|plz|request|access|last|first|status|state|list|ls|history|progress|info|today|yesterday|recent|current|active)(?: |$))+$/i;
+
+/** The parser takes the first word after a question for its target. */
+const beginsTime = /^(?:between|during|before|after|since|over|around|from|last|past|this|until)$/;
+
+/** For a line that the parser could read. */
+export function isMeant({ text, typed, meant, isRefused }: Lines, { isExplained, cues }: Understood): boolean {
+  if (meant.action === typed.action) {
+    // `status nowhere` and `grant me admin for ages` would lose the very word that is wrong.
+    const kept = [...Object.values(meant.typed), meant.cluster, meant.namespace].join(" ");
+    const isLost = ([key, value]: [string, string]) =>
+      !(key in meant.typed) && !kept.includes(value) && !stopWordPattern.test(value);
+    const isSentence = Object.entries(typed.typed).some(
+      ([key, value]) => typed.action.params[key]?.place === "rest" && value.includes(" "),
+    );
+    // What else a question says is named as left out.
+    const { target = "" } = typed.typed;
+    if (isQuestion(text) && !isRefused && (kept.includes(target) || beginsTime.test(target))) return true;
+    // As a filter, an exception would find nothing.
+    if (!isRefused && exceptionIn(text) !== undefined) return true;
+    return isExplained && (isSentence || isQuestion(text) || !Object.entries(typed.typed).some(isLost));
+  }
+  // A line that was not refused keeps its verb, unless it asks what a person changed.
+  if (!isRefused && typed.action.name !== "help") return isQuestion(text) && meant.action.name === "audit";
+  if (isQuestion(text)) return cues.length > 0;
+  const hasOnlyStopWords = Object.values(typed.typed).every((value) => stopWordPattern.test(value));
+  return isExplained && (hasOnlyStopWords || cues.some((cue) => cue !== typed.action.name));
+}

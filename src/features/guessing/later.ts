@@ -1,0 +1,111 @@
+// Says what the bot can do about a command that is meant for later: schedule it, or nothing. Pure.
+
+import { dayMs } from "../../core/time/duration.ts";
+import { shownAt } from "../../core/time/zone.ts";
+import type { Parsed } from "../../dispatch/parse/parsed.ts";
+import { hasValidArgs } from "../../dispatch/parse/positional-args.ts";
+import type { Timed } from "../../dispatch/parse/times.ts";
+import { placeholderOf } from "../../dispatch/parse/usage.ts";
+import { textOf } from "./names/asking.ts";
+import { limitFlag } from "./phrases/ranges.ts";
+import { type Here, type ScheduleTime, scheduleTimes, timeOf } from "./phrases/schedule-time.ts";
+import { quoted } from "./reply.ts";
+import { unknownZone } from "./unknown-zone.ts";
+
+export interface Wanted {
+  readonly parsed: Parsed;
+  readonly waitsFor: readonly Timed[];
+  readonly end: string | null;
+}
+
+export interface Answer {
+  /** Alternatives. Empty if nothing can be offered. */
+  readonly commands: readonly string[];
+  readonly notes: readonly string[];
+  /** Why nothing is offered. */
+  readonly why?: string;
+}
+
+const noEnd = (end: string | null): readonly string[] =>
+  end === null ? [] : [`Left out: ${quoted([end])}. The bot can't wait for that, and undoes nothing then.`];
+
+export function answerFor({ parsed, waitsFor, end }: Wanted, here: Here): Answer {
+  if (waitsFor.length === 0) return { commands: [textOf(parsed)], notes: noEnd(end) };
+  const said = waitsFor.map(({ text }) => text);
+  const flags = said.flatMap((one) => limitFlag(one) ?? []);
+  const moment = said.filter((one) => limitFlag(one) === null).join(" ");
+  const start = waitsFor.every(({ kind }) => kind === "time") ? moment : null;
+  const zone = start === null ? null : unknownZone(start, here);
+  if (zone !== null) return { commands: [], ...zone };
+  const times = start === null ? [] : scheduleTimes(start, here);
+  const withEnd = (time: ScheduleTime) => withUntil(time, end, here);
+  const commands = times.flatMap((time) => later(withPlaceholders(parsed), withEnd(time) ?? time, here, flags) ?? []);
+  const [time] = times;
+  const ends =
+    time !== undefined && withEnd(time) !== undefined && commands[0]?.startsWith("schedule ") ? [] : noEnd(end);
+  const now = `\`/ops ${textOf(withPlaceholders(parsed))}\``;
+  if (time === undefined || commands[0] === undefined) {
+    const [example] = start === null ? [] : scheduleTimes("tomorrow", here);
+    const other = example && later(withPlaceholders(parsed), example, here);
+    const orLater = other ? [`Or name a day and a time to come, as in \`/ops ${other}\`.`] : [];
+    return {
+      commands: [],
+      why: `The bot can't wait for ${quoted(said)}`,
+      notes: [`When it is time, type ${now}.`, ...orLater, ...ends],
+    };
+  }
+  if (time.isExample)
+    return {
+      commands: [],
+      why: `The bot can't wait for ${quoted(said)} without a time of day`,
+      notes: [`Name one, as in \`/ops ${commands[0]}\`.`, ...ends],
+    };
+  if (!hasValidArgs(parsed.action, parsed.typed))
+    return {
+      commands: [],
+      why: `The bot can't wait for ${quoted(said)} without the whole command`,
+      notes: [`Fill it in: \`/ops ${commands[0]}\`.`, ...ends],
+    };
+  return {
+    commands,
+    notes: [`${quoted([moment])} was read as ${times.map(({ words }) => words).join(" or ")}.`, ...ends],
+  };
+}
+
+/** A schedule puts back what it found at a time of day. */
+function withUntil(time: ScheduleTime, end: string | null, here: Here): ScheduleTime | undefined {
+  const [, until] = /^(?:until|till?) (.+)$/i.exec(end ?? "") ?? [];
+  return until === undefined ? undefined : timeOf(`${time.when} until ${until}`, here);
+}
+
+function withPlaceholders(parsed: Parsed): Parsed {
+  const missing = Object.entries(parsed.action.params).filter(
+    ([key, { optional, place }]) => !optional && parsed.typed[key] === undefined && /word|target|rest/.test(place),
+  );
+  return {
+    ...parsed,
+    typed: { ...parsed.typed, ...Object.fromEntries(missing.map(([key, one]) => [key, placeholderOf(key, one)])) },
+  };
+}
+
+/** A schedule ends after this many days unless it says otherwise. */
+const defaultDays = 30;
+
+/** null for a verb that can't start later. */
+function later(
+  parsed: Parsed,
+  { when, words, firstAt }: ScheduleTime,
+  { now, zone }: Here,
+  flags: readonly string[] = [],
+): string | null {
+  const { action, typed, reason, dryRun } = parsed;
+  const first = new Date(shownAt(firstAt, zone)).toISOString();
+  if (action.params.from?.usage === "TIME")
+    return words.startsWith("once ") ? textOf({ ...parsed, typed: { ...typed, from: first.slice(0, 16) } }) : null;
+  const command = textOf({ ...parsed, reason: null, dryRun: false, share: false });
+  if (!action.usableBy.includes("schedules") || command.includes('"')) return null;
+  const isFar = firstAt - now >= defaultDays * dayMs && !flags.some((one) => one.startsWith("--ends"));
+  const ends = isFar ? [`--ends ${first.slice(0, 10)}`] : [];
+  const last = [...ends, ...flags, ...(dryRun ? ["--dry-run"] : []), ...(reason === null ? [] : [`because ${reason}`])];
+  return [`schedule "${command}" ${when}`, ...last].join(" ");
+}

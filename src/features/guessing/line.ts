@@ -1,0 +1,54 @@
+// Looks up who typed a line and the names that they may read, once for all ways of reading it.
+
+import { fullName } from "../../core/kube/kube.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import type { CommandDeps, Failed } from "../../dispatch/handling.ts";
+import { plainText } from "../../dispatch/parse/tokens.ts";
+import { type Asker, askerAt } from "./names/asking.ts";
+import { type KnownName, knownNames } from "./names/known-names.ts";
+import { nameKinds } from "./names/name.ts";
+import { type Known, maxPhraseLength } from "./phrases/understand.ts";
+
+/** Without a prompt or the slash command before it. */
+export const phraseOf = ({ input }: Failed): string => plainText(input.text).replace(/^(?:(?:\$|\/[\w-]+) +)+/, "");
+
+/** What is looked up once for a line, whichever way it is read. */
+export interface Line {
+  readonly asker: Asker;
+  readonly text: string;
+  readonly known: Known;
+}
+
+/** null for what is no phrase of a member. */
+export async function lineOf(handling: CommandDeps, failed: Failed): Promise<Line | null> {
+  const text = phraseOf(failed);
+  const asker = text.length > maxPhraseLength ? null : await askerAt(handling, failed.input.origin);
+  return asker && { asker, text, known: await knownTo(asker, text) };
+}
+
+async function knownTo(asker: Asker, text: string): Promise<Known> {
+  const { verbs, systems } = asker.handling.deps;
+  // Releases are read from Secrets, which a cluster's audit log should not see for every phrase.
+  const kinds = nameKinds.filter(
+    (kind) => kind !== "release" || /\b(?:helm|charts?|releases?|values|revisions?)\b/i.test(text),
+  );
+  const [names, images] = await Promise.all([knownNames(asker.handling, asker.person, kinds), imagesFor(asker, text)]);
+  return {
+    verbs,
+    names,
+    imagesOf: ({ object }: KnownName) => (object && images.get(fullName(object))) ?? [],
+    isOffered(verb) {
+      const system = verbs.get(verb)?.system;
+      return system === undefined || systems.instances(system).length > 0;
+    },
+  };
+}
+
+/** Only a phrase with a version needs them. */
+async function imagesFor({ handling, person }: Asker, text: string): Promise<ReadonlyMap<string, readonly string[]>> {
+  if (!/\bv\d|\d\.\d/i.test(text)) return new Map();
+  const clusters = handling.deps.clusters.as({ kind: "person", person, role: null });
+  const seen = await Promise.all(clusters.all().map(({ name }) => clusters.get(name)?.lookOver({ kind: "cluster" })));
+  const rows = seen.flatMap((one) => (one === undefined || one === null || isRefusal(one) ? [] : one.workloads));
+  return new Map(rows.map(({ object, images }) => [fullName(object), images]));
+}

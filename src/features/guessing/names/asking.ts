@@ -1,0 +1,63 @@
+// Defines who asks for a name and where, and what the resolver answers.
+
+import type { Person } from "../../../core/person.ts";
+import type { Origin } from "../../../core/ports/surface.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import type { CommandDeps } from "../../../dispatch/handling.ts";
+import { commandText } from "../../../dispatch/parse/command-text.ts";
+import { defaultScopeOf } from "../../../dispatch/parse/default-scope.ts";
+import { isBuiltInKind } from "../../../dispatch/parse/kind-names.ts";
+import type { Parsed } from "../../../dispatch/parse/parsed.ts";
+import type { DefaultScope } from "../../../dispatch/parse/target-query.ts";
+import { incidentForCommand } from "../../../dispatch/privacy/channel-incident.ts";
+import type { Guess } from "../reply.ts";
+import { lookUpNames } from "./known-names.ts";
+import type { AnyKind } from "./name.ts";
+
+export interface Asker {
+  readonly handling: Pick<CommandDeps, "deps" | "portsFor">;
+  readonly person: Person;
+  /** What the thread, the incident or the channel adds. */
+  readonly context: DefaultScope;
+}
+
+/** null for somebody who is no member, and in a channel in which the bot takes no commands. */
+export async function askerAt(handling: Asker["handling"], origin: Origin): Promise<Asker | null> {
+  const { deps } = handling;
+  const person = await deps.people.person(origin.account.userId);
+  const channel = isRefusal(person) ? person : await deps.people.channel(origin.channelId);
+  if (isRefusal(person) || isRefusal(channel)) return null;
+  const { found } = channel.isOurs === true ? await incidentForCommand(deps, origin.channelId, true) : { found: null };
+  const service = found?.room.channelId === origin.channelId ? found.service : null;
+  return { handling, person, context: await defaultScopeOf(deps, origin, { channelName: channel.name, service }) };
+}
+
+export interface Reading extends Guess {
+  /** The one command says no more than the line did, so a change may be requested without a button. */
+  readonly isExact: boolean;
+  /** The commands are about different targets. */
+  readonly isMenu?: true;
+}
+
+/** The command was acknowledged, so nothing else bounds the wait. */
+const waitMs = 10_000;
+
+export const lookUp = (
+  { handling, person }: Asker,
+  wanted: { readonly kinds: readonly AnyKind[]; readonly prefix: string; readonly kindAliases?: readonly string[] },
+): ReturnType<typeof lookUpNames> => lookUpNames(handling, person, { ...wanted, waitMs });
+
+export const textOf = (parsed: Parsed): string =>
+  commandText(parsed.action, parsed.typed, { ...parsed, place: parsed });
+
+/** null where there is no command. */
+export function readingOf(all: readonly Parsed[], more: Partial<Omit<Reading, "commands">> = {}): Reading | null {
+  const [first, ...others] = new Set(all.map(textOf));
+  if (first === undefined) return null;
+  const isSure = others.length === 0;
+  return { isSure, ...more, commands: [first, ...others], isExact: isSure && more.isExact === true };
+}
+
+/** Shorter beginnings, kinds and everyday words match by chance. */
+export const mayBePrefix = (word: string): boolean =>
+  word.length >= 3 && !isBuiltInKind(word) && !/^(all|any|the|this|that|now|app|apps|everything)$/i.test(word);

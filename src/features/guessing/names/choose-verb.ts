@@ -1,0 +1,130 @@
+// Chooses the command for each thing that a name can mean, by the typed verb and the thing's kind.
+
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import type { AnyAction } from "../../../core/verbs/action.ts";
+import { checkEverAllowed } from "../../../dispatch/decide/ever-allowed.ts";
+import type { Parsed } from "../../../dispatch/parse/parsed.ts";
+import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
+import { type Asker, type Reading, readingOf } from "./asking.ts";
+import { kindTitles, type Way, waysByVerb } from "./by-kind.ts";
+import type { Found } from "./find-named.ts";
+import type { Named } from "./name.ts";
+import { relatedTo } from "./related.ts";
+import { slotOf, takes, withName } from "./slots.ts";
+
+/** A way, and the line as its verb reads it; null if it can't. */
+export interface Option {
+  readonly way: Way;
+  readonly action: AnyAction;
+  readonly parsed: Parsed | null;
+  /** It is the verb that was typed, on a kind that it takes itself. */
+  readonly isOwn: boolean;
+}
+
+interface Chosen extends Option {
+  readonly named: Named;
+  readonly command: Parsed;
+}
+
+/** A refusal says that the name is known, and the verb makes no sense for it. */
+export async function chooseVerb(
+  asker: Asker,
+  { verb, options }: { readonly verb: string; readonly options: readonly Option[] },
+  found: Found,
+): Promise<Reading | Refusal | null> {
+  const fitting = found.names.flatMap((named) =>
+    options.filter((option) => fits(option, named)).map((option) => ({ ...option, named })),
+  );
+  const all = (await Promise.all(fitting.map((one) => commandsOf(asker, one)))).flat();
+  const { deps } = asker.handling;
+  const preferredOnes = preferred(all);
+  const allowed = preferredOnes.filter(({ action }) => checkEverAllowed(deps, action, asker.person) === null);
+  const [first] = allowed;
+  if (first === undefined) {
+    const [denied] = preferredOnes;
+    if (denied !== undefined) return checkEverAllowed(deps, denied.action, asker.person);
+    const isWordsFault = fitting.some(({ parsed, way }) => parsed === null || way.of === undefined);
+    return isWordsFault ? null : noWay(verb, found.names, fitting[0]?.way);
+  }
+  const things = new Set(
+    found.names.map(({ kind, typed }) => (kind === "dataset" ? `cronjob ${typed}` : `${kind} ${typed}`)),
+  );
+  const isMenu = new Set(allowed.map(({ named }) => named.typed)).size > 1;
+  const note = isMenu ? "" : notesOn(verb, allowed);
+  return readingOf(
+    allowed.map(({ command }) => command),
+    {
+      isExact: found.isExact && things.size === 1 && first.way.isSame === true,
+      ...(isMenu ? { isMenu } : {}),
+      ...(note === "" ? {} : { note }),
+    },
+  );
+}
+
+function fits({ way, action }: Option, named: Named): boolean {
+  const slot = slotOf(action);
+  return way.kinds.includes(named.kind) && (way.of !== undefined || slot === null || takes(slot, named));
+}
+
+async function commandsOf(asker: Asker, option: Option & { readonly named: Named }): Promise<readonly Chosen[]> {
+  const { way, action, parsed, named, isOwn } = option;
+  if (parsed === null || (way.needs !== undefined && parsed.typed[way.needs] === undefined)) return [];
+  const key = nameKeyOf(action);
+  const { [key]: _, ...others } = parsed.typed;
+  const added = { ...parsed, typed: { ...parsed.typed, ...(way.adds === undefined ? {} : { [way.adds]: "" }) } };
+  const commands =
+    way.of === "nothing"
+      ? [{ ...parsed, typed: others }]
+      : (await relatedTo(asker, named, way.of)).map((one) => withName(added, key, one));
+  // The verb's own form or refusal asks for what is missing.
+  const given = Object.entries(action.params).filter(([one]) => !isOwn || parsed.typed[one] !== undefined);
+  return commands
+    .filter(({ typed }) => hasValidArgs({ ...action, params: Object.fromEntries(given) }, typed))
+    .map((command) => ({ ...option, command }));
+}
+
+/** The verbs on requests and runs take the id as their first word. */
+export const nameKeyOf = (action: AnyAction): string => slotOf(action)?.key ?? Object.keys(action.params)[0] ?? "";
+
+/** For each name: what the typed verb takes itself, as for an exact name. For each object: the first of its kinds. */
+function preferred(all: readonly Chosen[]): readonly Chosen[] {
+  const rank = ({ isOwn, named }: Chosen): number => (!isOwn ? 2 : named.kind === "object" ? 1 : 0);
+  const best = all.filter(
+    (one) => !all.some((other) => other.named.name === one.named.name && rank(other) < rank(one)),
+  );
+  const isDataset = ({ named }: Chosen): boolean =>
+    best.some((one) => one.named.kind === "dataset" && one.named.typed === named.typed);
+  return best.filter((one) => one.named.kind !== "cronjob" || !isDataset(one));
+}
+
+function notesOn(verb: string, chosen: readonly Chosen[]): string {
+  const notes = chosen.flatMap(({ way, named, action }) =>
+    named.object !== undefined && slotOf(action)?.spec?.scope === "place"
+      ? `${named.name} is a workload. Access is given to all of its namespace, ${named.namespace}.`
+      : chosen.length > 1 && way.note !== undefined
+        ? `${way.verb}: ${way.note}`
+        : (way.note ?? []),
+  );
+  return [...new Set(notes), ...(verb === "stop" ? stopNote(chosen[0]?.named) : [])].join(" ");
+}
+
+function stopNote(named: Named | undefined): readonly string[] {
+  if (named?.kind === "workload" || named?.kind === "rollout")
+    return ["“stop” never takes pods away: that is “scale”. To take a release back, use “rollback”."];
+  if (named?.kind === "job") return ["“stop” never deletes, and only “delete” ends a Job."];
+  if (named?.kind === "spark") return ["“stop” never deletes the application: that is “spark kill”."];
+  return named?.kind === "namespace" || named?.kind === "cluster" ? ["To stop changes there, use “freeze”."] : [];
+}
+
+function noWay(verb: string, names: readonly Named[], way: Way | undefined): Refusal | null {
+  const [named] = names;
+  const kind = named?.kind === "dataset" ? "cronjob" : named?.kind;
+  const isOne = names.every(({ name }) => name === named?.name);
+  if (named === undefined || kind === undefined || kind === "object" || !isOne || !waysByVerb.has(verb)) return null;
+  const title = named.object?.kind.kind ?? kindTitles[kind];
+  const status = `Its state: \`/ops status ${kind === "release" ? named.name : named.typed}\``;
+  if (way?.of !== undefined)
+    return refuse("no-such-target", `The ${title} ${named.name} has no ${way.of} that you may see.`, status);
+  const hint = [...(verb === "stop" ? stopNote(named) : []), status].join(" ");
+  return refuse("wrong-kind", `${verb} does not work on the ${title} ${named.name}.`, hint);
+}

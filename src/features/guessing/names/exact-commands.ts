@@ -1,0 +1,214 @@
+// Turns a line with a generic verb, an inexact name or small words into the exact commands that it stands for.
+
+import { typedName } from "../../../core/kube/kube.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import type { AnyAction } from "../../../core/verbs/action.ts";
+import { escapedText } from "../../../core/verbs/command-text.ts";
+import { checkEverAllowed } from "../../../dispatch/decide/ever-allowed.ts";
+import { asTypedParam } from "../../../dispatch/parse/as-typed.ts";
+import { invoke } from "../../../dispatch/parse/invoke.ts";
+import { commandLine, parse, parseArguments, withoutProgram } from "../../../dispatch/parse/parse.ts";
+import type { Parsed, Verbs } from "../../../dispatch/parse/parsed.ts";
+import { proseParam } from "../../../dispatch/parse/prose.ts";
+import { tokenize } from "../../../dispatch/parse/tokens.ts";
+import { type Asker, type Reading, readingOf } from "./asking.ts";
+import { waysByVerb, waysOf } from "./by-kind.ts";
+import { chooseVerb, nameKeyOf, type Option } from "./choose-verb.ts";
+import { findNamed } from "./find-named.ts";
+import { nameKinds } from "./name.ts";
+import { metricsOf, silencesOf, tracesOfService } from "./of-workload.ts";
+import { placeIn, withExactPlaces, withPlaceFlags } from "./places.ts";
+import { slotOf, wordIn } from "./slots.ts";
+import { withExactDurations, withFlags } from "./small-words.ts";
+
+/** A line, taken apart as far as it can be without knowing what its name is. */
+interface Line {
+  /** As typed. It may be no verb of its own, as `stop` is. */
+  readonly verb: string;
+  readonly action: AnyAction | undefined;
+  /** The line as the given verb reads it. */
+  readonly as: (action: AnyAction) => Parsed | null;
+  /** Nothing was rewritten but small words. */
+  readonly isExact: boolean;
+}
+
+/**
+ * Runs nothing. `text` is as Slack sends it. A line that is exact gives itself, and one that can't be understood gives null.
+ * A refusal says that the name is known, and why the verb can't be used on it.
+ */
+export async function exactCommands(asker: Asker, text: string, use?: "for-button"): Promise<Reading | Refusal | null> {
+  const typed = await readLine(asker, text);
+  if (typed === null) return null;
+  // A button is pressed outside the thread that may have given the target, so it must name it.
+  const needsName = use === "for-button" && asker.context.objects.length + (asker.context.service?.length ?? 0) > 0;
+  const line = needsName ? { ...typed, isExact: false } : typed;
+  const { verbs } = asker.handling.deps;
+  const actions = [line.action, ...(waysOf(line.verb) ?? []).map(({ verb }) => verbs.get(verb))];
+  // The first verb that can read the line tells its name and its flags.
+  const first = actions.map((action) => action && line.as(action)).find((parsed) => parsed);
+  if (!first) return null;
+  const placed = await withExactPlaces(asker, first);
+  const readings = await Promise.all(
+    placed.map((parsed) => {
+      const as = (action: AnyAction) => inSamePlace(line.as(action), parsed);
+      return readNames(asker, { ...line, as, isExact: line.isExact && parsed === first }, parsed);
+    }),
+  );
+  const [best, ...others] = readings.filter((one): one is Reading => one !== null && !isRefusal(one));
+  if (best === undefined || others.length === 0) return best ?? readings[0] ?? null;
+  const commands = others.flatMap((one) => one.commands);
+  return { commands: [...best.commands, ...commands], isSure: false, isExact: false, isMenu: true };
+}
+
+async function readLine(asker: Asker, slackText: string): Promise<Line | null> {
+  const { verbs } = asker.handling.deps;
+  const typed = commandLine(slackText, verbs);
+  const text = withExactDurations(typed);
+  const parsed = parse(escapedText(text), verbs);
+  const tokens = tokenize(text);
+  const words = isRefusal(tokens) ? [] : withoutProgram(tokens);
+  const { verb, rest } = verbIn(words, verbs);
+  // `run NAME` is `run runbook NAME` where there is such a runbook.
+  const action = !isRefusal(parsed) && verb === "run" ? parsed.action : verbs.get(verb);
+  const isOtherSyntax = action === undefined || asTypedParam(action) !== null || proseParam(action) !== null;
+  if (!isRefusal(parsed) && (isOtherSyntax || action !== parsed.action)) {
+    const own = proseParam(parsed.action) === null ? parsed : parse(slackText, verbs);
+    const as = (one: AnyAction) => (one === parsed.action && !isRefusal(own) ? own : null);
+    return { verb: parsed.action.name, action: parsed.action, as, isExact: true };
+  }
+  if (action === undefined ? !waysByVerb.has(verb) : isOtherSyntax) return null;
+  const takesPlaceWords = Object.values(action?.params ?? {}).every(
+    ({ after, place }) => after !== "on" && place !== "rest",
+  );
+  const said = takesPlaceWords || verb === "run" ? await withPlaceFlags(asker, rest) : rest;
+  const as = (one: AnyAction): Parsed | null => {
+    const flagged = withFlags(one, said);
+    if (!isRefusal(parsed) && one === parsed.action && flagged.join(" ") === rest.join(" ")) return parsed;
+    const read = parseArguments(one, flagged);
+    return isRefusal(read) ? null : read;
+  };
+  return { verb, action, as, isExact: said === rest };
+}
+
+/** The verb with which a line begins. It need not be one that exists, as `rerun`. */
+export function typedVerbIn(slackText: string, verbs: Verbs): string {
+  const tokens = tokenize(commandLine(slackText, verbs));
+  return verbIn(isRefusal(tokens) ? [] : withoutProgram(tokens), verbs).verb;
+}
+
+function verbIn(words: readonly string[], verbs: Verbs): { readonly verb: string; readonly rest: readonly string[] } {
+  const start = (length: number): string => words.slice(0, length).join(" ").toLowerCase();
+  const length = [3, 2].find((one) => words.length >= one && verbs.has(start(one))) ?? 1;
+  return { verb: start(length), rest: words.slice(length) };
+}
+
+function inSamePlace(parsed: Parsed | null, placed: Parsed): Parsed | null {
+  if (parsed === null) return null;
+  const [cluster, namespace] = [placeIn(placed, "cluster"), placeIn(placed, "namespace")];
+  const own = Object.entries({ cluster, namespace }).filter(([flag]) => parsed.typed[flag] !== undefined);
+  return {
+    ...parsed,
+    cluster: parsed.cluster && cluster,
+    namespace: parsed.namespace && namespace,
+    typed: { ...parsed.typed, ...Object.fromEntries(own.map(([flag, name]) => [flag, name ?? ""])) },
+  };
+}
+
+async function readNames(asker: Asker, line: Line, first: Parsed): Promise<Reading | Refusal | null> {
+  // Who may never use the verb must not learn from it what exists.
+  const isOwn =
+    first.action === line.action && checkEverAllowed(asker.handling.deps, first.action, asker.person) === null;
+  const asIs = isOwn ? readingOf([first], { isExact: line.isExact }) : null;
+  if (line.verb === "silence") return isOwn ? ((await silencesOf(asker, first)) ?? asIs) : null;
+  if (line.verb === "metrics" && first.typed.target === undefined)
+    return isOwn ? ((await metricsOf(asker, first)) ?? asIs) : null;
+  const resolved = isOwn ? await resolvedAsIs(asker, first) : null;
+  if (resolved !== null) return line.isExact || first.action.kind === "read" ? asIs : readingOf([resolved]);
+  const slot = slotOf(first.action, first.typed);
+  const typed = slot === null ? first.typed[nameKeyOf(first.action)] : wordIn(first, slot);
+  for (const word of typed === undefined ? serviceNames(asker, first) : [typed]) {
+    const options = optionsOf(asker, line, { word, first });
+    const kinds = [...options.flatMap(({ way }) => way.kinds), ...(waysByVerb.has(line.verb) ? everyKind : [])];
+    const found = await findNamed(asker, { word, kinds, kindAliases: slot?.kindAliases ?? [], parsed: first });
+    const names = found.names.filter(({ name }) => word === typed || word.endsWith(name));
+    const isExact = found.isExact && word === typed;
+    const chosen = await chooseVerb(asker, { verb: line.verb, options }, { names, isExact: isExact && line.isExact });
+    if (chosen === null) continue;
+    // A plain word that was right, in the place that was typed.
+    const isRight = isOwn && isExact && slot?.spec === undefined && isInPlace(first, asker);
+    return isRight && !isRefusal(chosen) && chosen.commands[0].startsWith(first.action.name) ? asIs : chosen;
+  }
+  if (!isOwn) return null;
+  const other = line.verb === "metrics" ? await metricsOf(asker, first) : tracesOfService(asker, first);
+  // No button for a target that is not there.
+  return other ?? (line.isExact || first.action.kind === "read" ? asIs : null);
+}
+
+/** In an incident's channel, a name that is left out is the incident's service, in its namespace or in another. */
+function serviceNames({ context: { service } }: Asker, parsed: Parsed): readonly string[] {
+  const { action } = parsed;
+  const slot = slotOf(action);
+  const isElsewhere = placeIn(parsed, "cluster") !== null || placeIn(parsed, "namespace") !== null;
+  if (service === undefined || slot === null || isElsewhere || action.kind === "own") return [];
+  return slot.isPath || action.params[slot.key]?.optional ? [] : [service, service.replace(/:.*\//, ":")];
+}
+
+/** A name that is exactly that of another kind is not the beginning of this one's. */
+const everyKind = [...nameKinds, "resource", "request"] as const;
+
+function isInPlace(parsed: Parsed, { context }: Asker): boolean {
+  const isPlaced = "namespace" in parsed.action.params && parsed.action.params.namespace?.isTypedOnly !== true;
+  return !isPlaced || (placeIn(parsed, "namespace") ?? context.namespace) !== null;
+}
+
+/**
+ * The command with its targets in full, if the verb takes it as it is; else null. A button is pressed outside the thread
+ * that may have given the target.
+ */
+async function resolvedAsIs({ handling, person, context }: Asker, parsed: Parsed): Promise<Parsed | null> {
+  const { action, typed } = parsed;
+  const slot = slotOf(action, typed);
+  if (slot === null) return parsed;
+  const { runbooks } = handling.deps.inForce();
+  if (slot.kinds.includes("runbook")) return runbooks.some(({ name }) => name === typed[slot.key]) ? parsed : null;
+  if (slot.spec === undefined) return null;
+  // The other arguments may be missing or wrong; only the target is asked about.
+  const params = Object.entries(action.params).map(([key, one]) => [
+    key,
+    one.target ? one : { ...one, read: () => null },
+  ]);
+  const alone = { ...parsed, action: { ...action, params: Object.fromEntries(params) } };
+  const invoked = await invoke(handling.portsFor(person, action).clusters, alone, context);
+  if (isRefusal(invoked)) return invoked.code === "ambiguous-target" ? parsed : null;
+  const found = invoked.targets[slot.key];
+  if (found?.kind !== "object") return parsed;
+  return { ...parsed, cluster: null, namespace: null, typed: { ...typed, [slot.key]: typedName(found.object) } };
+}
+
+function optionsOf(asker: Asker, line: Line, { word, first }: { word: string; first: Parsed }): readonly Option[] {
+  const { verbs, systems } = asker.handling.deps;
+  const as = (action: AnyAction): Parsed | null => {
+    const parsed = line.as(action);
+    const key = nameKeyOf(action);
+    if (action === first.action && parsed?.typed[key] !== undefined) return parsed;
+    // Each verb must have taken the same word for the name.
+    return parsed && (parsed.typed[key] ?? word) === word
+      ? { ...parsed, typed: { ...parsed.typed, [key]: word } }
+      : null;
+  };
+  const others = (waysOf(line.verb) ?? []).flatMap((way) => {
+    const action = verbs.get(way.verb);
+    const isOffered =
+      action !== undefined && (action.system === undefined || systems.instances(action.system).length > 0);
+    return isOffered ? { way, action, parsed: as(action), isOwn: false } : [];
+  });
+  const { action } = line;
+  const kinds = action && slotOf(action, first.typed)?.kinds;
+  if (action === undefined || kinds === undefined) return others;
+  const same = others.filter((one) => one.action === action && one.way.of === undefined);
+  const rest = kinds.filter((kind) => !same.some(({ way }) => way.kinds.includes(kind)));
+  const own = { way: { kinds: rest, verb: action.name }, action, parsed: as(action), isOwn: true };
+  // `run` is as much the CronJob's verb as the runbook's.
+  const isOwn = (one: Option): boolean => same.includes(one) || (line.verb === "run" && one.way.isSame === true);
+  return [own, ...others.map((one) => ({ ...one, isOwn: isOwn(one) }))];
+}

@@ -1,0 +1,80 @@
+// Finds the things that the name in a command can mean, in the place that the command, the thread or the channel gives.
+
+import { isBuiltInKind, meansNamespace } from "../../../dispatch/parse/kind-names.ts";
+import type { Parsed } from "../../../dispatch/parse/parsed.ts";
+import { type Asker, lookUp, mayBePrefix } from "./asking.ts";
+import { type AnyKind, isKindWord, matchNames, type Named } from "./name.ts";
+import { placeIn } from "./places.ts";
+import { namedById } from "./related.ts";
+
+export interface Found {
+  readonly names: readonly Named[];
+  /** The word is their whole name, in the same letter case, and every list was read. */
+  readonly isExact: boolean;
+}
+
+interface Sought {
+  readonly word: string;
+  readonly kinds: readonly AnyKind[];
+  readonly kindAliases: readonly string[];
+  /** Has the flags. */
+  readonly parsed: Parsed;
+}
+
+export async function findNamed(asker: Asker, { word, kinds, kindAliases, parsed }: Sought): Promise<Found> {
+  const byId = kinds.includes("request") ? await namedById(asker, word) : null;
+  if (byId !== null) return { names: [byId], isExact: true };
+  const lower = word.toLowerCase();
+  const [, cluster = "", path = ""] = /^([^:/]+:)?(.*)$/s.exec(lower) ?? [];
+  const parts = path.split("/");
+  const prefix = parts.findLast((part) => part !== "") ?? "";
+  if (parts.length > 3 || !/^[\w.:-]*$/.test(prefix)) return { names: [], isExact: false };
+  const middle = parts.at(-1) === "" ? undefined : parts.at(-2);
+  const { names: all, isComplete } = await lookUp(asker, {
+    kinds: prefix === "" ? ["cluster"] : [...kinds, "cluster"],
+    kindAliases: middle === undefined ? kindAliases : [...kindAliases, middle],
+    prefix,
+  });
+  const ofKind = all.filter(({ kind, object }) =>
+    object === undefined ? kind === "namespace" && meansNamespace(middle ?? "") : isKindWord(object.kind, middle ?? ""),
+  );
+  const hasKind = middle !== undefined && (parts.length === 3 || isBuiltInKind(middle) || ofKind.length > 0);
+  const said = hasKind ? `${cluster}${parts.toSpliced(-2, 1).join("/")}` : lower;
+  // Against all names, since `prod:` and `shop/` must mean the same whatever else matches.
+  const matches = matchNames(inPlace(hasKind ? ofKind : all, parsed, asker, said), said);
+  const isWhole = ({ kind, name }: Named): boolean => kind === "cluster" || name.toLowerCase() === prefix;
+  const meant = matches.filter((one) => mayBePrefix(prefix) || isWhole(one));
+  const names = nearest(withoutGenerated(meant), asker);
+  const isSpelledOut = (one: Named): boolean =>
+    one.name === prefix &&
+    [cluster, ""].includes(cluster && `${one.cluster}:`) &&
+    (parts.length === (hasKind ? 2 : 1) || parts[0] === one.namespace);
+  return { names, isExact: isComplete && word === lower && names.every(isSpelledOut) };
+}
+
+/** As for an exact name, a typed place binds, and so does the channel's cluster unless the word may name another. */
+function inPlace(all: readonly Named[], parsed: Parsed, { context }: Asker, word: string): readonly Named[] {
+  const cluster = placeIn(parsed, "cluster") ?? (/[:/]/.test(word) ? null : context.cluster);
+  const namespace = placeIn(parsed, "namespace");
+  const { workspace } = parsed.typed;
+  return all.filter(
+    (one) =>
+      one.kind === "cluster" ||
+      (one.cluster === null
+        ? namespace === null && (workspace === undefined || one.args?.workspace === workspace)
+        : one.cluster === (cluster ?? one.cluster) && one.namespace === (namespace ?? one.namespace)),
+  );
+}
+
+/** The Jobs and pods of `checkout` all begin as it does. */
+function withoutGenerated(names: readonly Named[]): readonly Named[] {
+  const own = names.filter(({ object }) => !["Job", "Pod", "ReplicaSet"].includes(object?.kind.kind ?? ""));
+  const isOfOwn = (one: Named): boolean => own.some(({ name }) => one.name.startsWith(`${name}-`));
+  return names.filter((one) => own.includes(one) || !isOfOwn(one));
+}
+
+/** Those in the channel's namespace, if there are any. */
+function nearest(names: readonly Named[], { context }: Asker): readonly Named[] {
+  const here = names.filter(({ cluster, namespace }) => cluster === context.cluster && namespace === context.namespace);
+  return context.namespace !== null && here.length > 0 ? here : names;
+}

@@ -1,0 +1,92 @@
+// Defines the names that people can type, and matches a typed word against them.
+
+import type { Kind, ObjectRef } from "../../../core/kube/kube.ts";
+
+export const nameKinds = [
+  ...(["workload", "rollout", "job", "cronjob", "spark", "release", "app", "dataset", "runbook", "node"] as const),
+  ...(["namespace", "cluster"] as const),
+] as const;
+
+export type NameKind = (typeof nameKinds)[number];
+
+export interface KnownName {
+  /** A dataset's CronJob is there twice, once as each. */
+  readonly kind: NameKind;
+  readonly name: string;
+  readonly cluster: string | null;
+  /** null for a namespace itself. */
+  readonly namespace: string | null;
+  /** The exact spelling for a command. That of a release is several words: `blog -n web --cluster production`. */
+  readonly typed: string;
+  /** Of its cluster. */
+  readonly environment?: string;
+  /** Absent for releases, runbooks, namespaces and clusters. */
+  readonly object?: ObjectRef;
+}
+
+/** Also what only the resolver looks for: an operator's resource, what a request's id stands for, and any other object. */
+export type AnyKind = NameKind | "resource" | "request" | "run" | "schedule" | "canary" | "object";
+
+export interface Named extends Omit<KnownName, "kind"> {
+  readonly kind: AnyKind;
+  /** The flags that say where a resource is. */
+  readonly args?: Readonly<Record<string, string>>;
+}
+
+type Matchable = Pick<KnownName, "name" | "cluster" | "namespace" | "environment"> & { readonly kind: string };
+
+const shortForms: ReadonlyMap<string, string> = new Map([
+  ["prod", "production"],
+  ["prd", "production"],
+  ["stage", "staging"],
+  ["stg", "staging"],
+  ["dev", "development"],
+]);
+
+const longForm = (word: string): string => shortForms.get(word.toLowerCase()) ?? word.toLowerCase();
+
+/**
+ * The names that a word can mean, in any letter case: those that are spelled so; else the clusters for which it is the
+ * usual short form or the environment; else those that begin so. The word may say where: `prod:shop/check`.
+ */
+export function matchNames<N extends Matchable>(names: readonly N[], word: string): readonly N[] {
+  const [, cluster, first, last = ""] = /^(?:([^:/]+):)?(?:([^/]+)\/)?(.*)$/s.exec(word.toLowerCase()) ?? [];
+  if (last === "" && first !== undefined)
+    return best(within(names, cluster, "cluster"), first, ({ kind }) => kind === "namespace");
+  if (last === "" && cluster !== undefined) return best(names, cluster, ({ kind }) => kind === "cluster");
+  const inCluster = within(names, cluster, "cluster");
+  const inNamespace = within(inCluster, first, "namespace");
+  // `prod/checkout`
+  const there = inNamespace.length === 0 && cluster === undefined ? within(names, first, "cluster") : inNamespace;
+  return best(there, last, ({ kind }) => kind !== "cluster" || word === "" || last === word.toLowerCase());
+}
+
+function within<N extends Matchable>(all: readonly N[], word: string | undefined, key: "cluster" | "namespace") {
+  if (word === undefined) return all;
+  const places = new Map(all.map((one) => [one[key], { ...one, kind: key, name: one[key] ?? "" }]));
+  const meant = new Set(best([...places.values()], word, () => true).map(({ name }) => name));
+  return all.filter((one) => meant.has(one[key] ?? ""));
+}
+
+function best<N extends Matchable>(all: readonly N[], word: string, counts: (name: N) => boolean): readonly N[] {
+  const names = all.filter(counts);
+  const long = longForm(word);
+  const readings: readonly ((one: N) => boolean)[] = [
+    ({ name }) => name.toLowerCase() === word,
+    ({ kind, name }) => kind === "cluster" && longForm(name) === long,
+    ({ kind, environment }) => kind === "cluster" && environment !== undefined && longForm(environment) === long,
+    ({ name }) => name.toLowerCase().startsWith(word),
+  ];
+  for (const fits of readings) {
+    const found = names.filter(fits);
+    if (found.length > 0) return found;
+  }
+  return [];
+}
+
+/** As kubectl takes it: `deploy`, `deployment`, `deployments.apps`. */
+export function isKindWord({ resource, singular, kind, shortNames, group, version }: Kind, word: string): boolean {
+  const [first = "", ...others] = word.toLowerCase().split(".");
+  const isOfGroup = others.length === 0 || others.join(".") === (group || version);
+  return isOfGroup && [resource, singular, kind.toLowerCase(), ...shortNames].includes(first);
+}

@@ -1,0 +1,52 @@
+// Finds the cluster and the namespace that `--cluster prod`, `-n Shop` and `in shop` mean.
+
+import { isRefusal } from "../../../core/refusal.ts";
+import type { Parsed } from "../../../dispatch/parse/parsed.ts";
+import { type Asker, lookUp, mayBePrefix } from "./asking.ts";
+import { matchNames } from "./name.ts";
+
+type Flag = "cluster" | "namespace";
+
+export const placeIn = (parsed: Parsed, flag: Flag): string | null => parsed[flag] ?? parsed.typed[flag] ?? null;
+
+const withPlace = (parsed: Parsed, flag: Flag, name: string): Parsed =>
+  parsed[flag] === null ? { ...parsed, typed: { ...parsed.typed, [flag]: name } } : { ...parsed, [flag]: name };
+
+/** One command for each place that the flags can mean. Flags that are exact, or match nothing, stay as they are. */
+export async function withExactPlaces(asker: Asker, parsed: Parsed): Promise<readonly Parsed[]> {
+  const cluster = placeIn(parsed, "cluster");
+  const isKnown = cluster === null || asker.handling.deps.clusters.get(cluster) !== null;
+  const clusters = isKnown ? [] : matchNames((await lookUp(asker, { kinds: ["cluster"], prefix: "" })).names, cluster);
+  const each = clusters.length === 0 ? [parsed] : clusters.map(({ name }) => withPlace(parsed, "cluster", name));
+  return (await Promise.all(each.map((one) => withExactNamespace(asker, one)))).flat();
+}
+
+async function withExactNamespace(asker: Asker, parsed: Parsed): Promise<readonly Parsed[]> {
+  const [word, cluster] = [placeIn(parsed, "namespace"), placeIn(parsed, "cluster") ?? asker.context.cluster];
+  if (word === null || (await exists(asker, word))) return [parsed];
+  const { names } = await lookUp(asker, { kinds: ["namespace"], prefix: word.toLowerCase() });
+  const there = names.filter((one) => one.cluster === (cluster ?? one.cluster));
+  const meant = matchNames(there, word).filter(({ name }) => name === word.toLowerCase() || mayBePrefix(word));
+  const all = [...new Set(meant.map(({ name }) => name))];
+  return all.length === 0 ? [parsed] : all.map((name) => withPlace(parsed, "namespace", name));
+}
+
+/** With the bot's rights: a namespace that the person may not see must not be taken for the beginning of another. */
+async function exists({ handling }: Asker, namespace: string): Promise<boolean> {
+  const clusters = handling.deps.clusters.as({ kind: "bot" });
+  const lists = await Promise.all(clusters.all().map(({ name }) => clusters.get(name)?.namespaces()));
+  return lists.some((names) => names !== undefined && !isRefusal(names) && names.includes(namespace));
+}
+
+/** `in shop` and `on prod` as flags, where the word is a place. The same words if there is none. */
+export async function withPlaceFlags(asker: Asker, words: readonly string[]): Promise<readonly string[]> {
+  const said = [...words];
+  for (let at = 0; at < said.length - 1 && said[at]?.toLowerCase() !== "because"; at += 1) {
+    const word = said[at + 1] ?? "";
+    if (!/^(in|on)$/i.test(said[at] ?? "") || !mayBePrefix(word)) continue;
+    const { names } = await lookUp(asker, { kinds: ["cluster", "namespace"], prefix: word.toLowerCase() });
+    const kinds = new Set(matchNames(names, word).map(({ kind }) => kind));
+    if (kinds.size === 1) said[at] = kinds.has("cluster") ? "--cluster" : "--namespace";
+  }
+  return said.every((word, at) => word === words[at]) ? words : said;
+}

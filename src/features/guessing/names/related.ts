@@ -1,0 +1,83 @@
+// Finds what a request's id stands for, and what belongs to a named thing: its newest Job, its CronJob, its runs.
+
+import { parseRequestId } from "../../../core/ids.ts";
+import { listAt, textAt } from "../../../core/json/json.ts";
+import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
+import { runbookChangeIn } from "../../../core/records/plan.ts";
+import { activeRunStates } from "../../../core/records/run.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { mayRead, mayShow } from "../../../dispatch/decide/may-read.ts";
+import { listerOf } from "../../../kubernetes/live/list.ts";
+import { type Asker, lookUp } from "./asking.ts";
+import type { Way } from "./by-kind.ts";
+import type { AnyKind, Named } from "./name.ts";
+
+const idNamed = (kind: AnyKind, id: string): Named => ({ kind, name: id, cluster: null, namespace: null, typed: id });
+
+/** null for a word that is no id. What a private request is stays unsaid: the verbs on requests decide who sees it. */
+export async function namedById({ handling: { deps }, person }: Asker, word: string): Promise<Named | null> {
+  const [, first, number = ""] = /^(r-\w{7})(-\d+)?$/i.exec(word) ?? [];
+  const id = first === undefined ? null : parseRequestId(first);
+  if (id === null) return null;
+  if (number !== "") return idNamed("run", `${id}${number}`);
+  const { store } = deps;
+  const isPrivate = (await store.incidents.ofPrivate([id])).size > 0;
+  if (isPrivate || !mayRead(deps, person, { verb: "request", places: [] })) return idNamed("request", id);
+  const [schedule, run, temporary] = await Promise.all([
+    store.schedules.get(id),
+    store.runs.get(id),
+    store.temporaryChanges.get(id),
+  ]);
+  if (schedule !== null) return idNamed("schedule", id);
+  if (run !== null) return idNamed("run", id);
+  return idNamed(temporary?.canary !== undefined && temporary.outcome === null ? "canary" : "request", id);
+}
+
+export async function relatedTo(asker: Asker, named: Named, of: Way["of"]): Promise<readonly Named[]> {
+  if (of === "active runs") return activeRuns(asker, named.name);
+  if (named.object === undefined || of === undefined || of === "nothing") return [named];
+  return of === "newest Job" ? newestJob(asker, named.object) : cronJobOf(asker, named.object);
+}
+
+const maxActiveRuns = 50;
+
+async function activeRuns({ handling: { deps }, person }: Asker, runbook: string): Promise<readonly Named[]> {
+  if (!mayRead(deps, person, { verb: "runs", places: [] })) return [];
+  const runs = await deps.store.runs.list({ states: activeRunStates, limit: maxActiveRuns });
+  const hidden = await deps.store.incidents.ofPrivate(runs.map(({ request }) => request));
+  const found: Named[] = [];
+  for (const run of runs.filter(({ request }) => !hidden.has(request))) {
+    const request = await deps.store.requests.get(run.request);
+    if (request !== null && runbookChangeIn(request.plan)?.runbook?.name === runbook)
+      found.push(idNamed("run", run.id));
+  }
+  return found;
+}
+
+const clusterOf = ({ handling, person }: Asker, { cluster }: ObjectRef) =>
+  handling.deps.clusters.as({ kind: "person", person, role: null }).get(cluster);
+
+async function newestJob(asker: Asker, cronJob: ObjectRef): Promise<readonly Named[]> {
+  const cluster = clusterOf(asker, cronJob);
+  const list = cluster === null ? null : await listerOf(cluster, cronJob.namespace);
+  if (list === null || isRefusal(list)) return [];
+  const { items } = await list("jobs.batch", { keep: ({ metadata = {} }) => ({ metadata }) });
+  const createdAt = ({ object }: (typeof items)[number]): string => textAt(object, "metadata", "creationTimestamp");
+  return items
+    .filter(({ object }) =>
+      listAt(object, "metadata", "ownerReferences").some((one) => textAt(one, "uid") === cronJob.uid),
+    )
+    .toSorted((a, b) => createdAt(b).localeCompare(createdAt(a)))
+    .slice(0, 1)
+    .filter(({ ref }) => mayShow(asker.handling.deps, asker.person, { kind: "object", object: ref }))
+    .map(({ ref }) => ({ ...ref, kind: "job", typed: typedName(ref), object: ref }));
+}
+
+async function cronJobOf(asker: Asker, job: ObjectRef): Promise<readonly Named[]> {
+  const live = (await clusterOf(asker, job)?.read(job)) ?? null;
+  const owners = live === null || isRefusal(live) ? [] : listAt(live, "metadata", "ownerReferences");
+  const owner = owners.find((one) => textAt(one, "kind") === "CronJob");
+  if (owner === undefined) return [];
+  const { names } = await lookUp(asker, { kinds: ["cronjob"], prefix: textAt(owner, "name") });
+  return names.filter(({ object }) => object?.uid === textAt(owner, "uid") && object.cluster === job.cluster);
+}

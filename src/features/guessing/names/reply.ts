@@ -1,0 +1,89 @@
+// Replies to a line that could not be taken as typed, if its names and small words can be understood.
+
+import type { CommandInput, Reply } from "../../../core/ports/surface.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import type { RefusalCode } from "../../../core/refusal-codes.ts";
+import { escapedText } from "../../../core/verbs/command-text.ts";
+import type { CommandDeps } from "../../../dispatch/handling.ts";
+import { mayGuess } from "../../../dispatch/inexact-text.ts";
+import { parse } from "../../../dispatch/parse/parse.ts";
+import type { Parsed } from "../../../dispatch/parse/parsed.ts";
+import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
+import { choicesOf, replyToGuess } from "../reply.ts";
+import { askerAt, type Reading, textOf } from "./asking.ts";
+import { exactCommands, typedVerbIn } from "./exact-commands.ts";
+import { mayBeName } from "./of-workload.ts";
+import { placeIn } from "./places.ts";
+import { withExactDurations } from "./small-words.ts";
+
+/** What a wrong name or small word can lead to. A name in the wrong place is often one that the person may not read. */
+const codes: ReadonlySet<RefusalCode> = new Set([
+  ...(["no-such-verb", "missing-argument", "bad-argument", "unknown-flag", "too-many-words", "wrong-kind"] as const),
+  ...(["no-such-cluster", "no-such-namespace", "no-such-kind", "no-such-target", "no-such-system"] as const),
+  ...(["cluster-forbids", "denied-by-policy", "no-rule", "no-metrics"] as const),
+]);
+
+const maxChoices = 20;
+
+/** These would be taken as typed, and then do nothing. No namespace has capitals. */
+export function looksInexact(parsed: Parsed): boolean {
+  // It reads its length only while it runs, and a delivery runs once.
+  if (parsed.action.name === "delegate")
+    return withExactDurations(parsed.typed.terms ?? "") !== (parsed.typed.terms ?? "");
+  if (parsed.action.name === "silence" && mayBeName(parsed.typed.matchers)) return true;
+  return /[A-Z]/.test(placeIn(parsed, "namespace") ?? "");
+}
+
+interface Failed {
+  readonly input: CommandInput;
+  readonly parsed: Parsed | Refusal;
+  readonly code: RefusalCode;
+  /** Handles a command without reading it again. */
+  readonly run: (input: CommandInput, parsed: Parsed) => Promise<Reply>;
+  /** Gives and records a refusal in place of the first one. */
+  readonly refused: (said: Refusal) => Promise<Reply>;
+}
+
+/** null: the line means nothing else, and its refusal stands. */
+export async function replyByNames(handling: CommandDeps, failed: Failed): Promise<Reply | null> {
+  const { input, parsed, code, run } = failed;
+  const { verbs } = handling.deps;
+  if (!mayGuess(input) || input.document !== null || !codes.has(code)) return null;
+  const asker = await askerAt(handling, input.origin);
+  const reading = asker === null ? null : await exactCommands(asker, input.text);
+  if (reading === null) return null;
+  // The first refusal says more, unless it said that a known name is unknown.
+  if (isRefusal(reading)) return ["no-such-verb", "no-such-target"].includes(code) ? failed.refused(reading) : null;
+  const [command, fallback] = reading.commands;
+  if (!isRefusal(parsed) && command === textOf(parsed)) return null;
+  const text = escapedText(command);
+  const meant = parse(text, verbs);
+  if (isRefusal(meant) || (isRefusal(parsed) && !hasValidWords(meant))) return null;
+  // In `run nightly pipeline`, the second word is no parameter of a runbook.
+  if (meant.typed.values?.split(" ")[0]?.includes("=") === false) return null;
+  if (reading.isMenu) return { kind: "refusal", refusal: menu(reading) };
+  // What the person may not list could have the same name.
+  if (reading.isExact && code !== "cluster-forbids" && meant.action.kind !== "read") {
+    const reply = await run({ ...input, text }, { ...meant, typedWord: typedVerbIn(input.text, verbs) });
+    return reply.kind === "message" ? { ...reply, ran: command } : reply;
+  }
+  const asked = { verbs, input, code, run };
+  const reply = await replyToGuess(asked, reading);
+  const hasNothing = reply.kind === "refusal" && reply.refusal.code === "no-metrics";
+  return hasNothing && fallback !== undefined ? replyToGuess(asked, { commands: [fallback], isSure: true }) : reply;
+}
+
+function hasValidWords({ action, typed }: Parsed): boolean {
+  const given = Object.entries(action.params).filter(([key]) => typed[key] !== undefined);
+  return hasValidArgs({ ...action, params: Object.fromEntries(given) }, typed);
+}
+
+function menu({ commands }: Reading): Refusal {
+  const more = commands.length > maxChoices ? ` The first ${maxChoices} are listed.` : "";
+  return refuse(
+    "ambiguous-target",
+    `There are ${commands.length} matches.`,
+    `Choose one, or type more of the name.${more}`,
+    choicesOf(commands.slice(0, maxChoices)),
+  );
+}

@@ -1,0 +1,66 @@
+// Rewrites the small words that people put into any command: `to 5`, `to revision 41`, `for an hour`, `since 30 minutes`.
+
+import { readSpokenDuration, readSpokenNumber } from "../../../core/time/spoken.ts";
+import type { AnyAction } from "../../../core/verbs/action.ts";
+
+const beforeDuration = /^(for|to|(--)?(since|every|last|past)|--for)$/i;
+
+/** `for an hour` becomes `for 1h`. The reason, and what stands in quotes, stay as typed. */
+export function withExactDurations(text: string): string {
+  const words = text.match(/(?:"[^"]*"|'[^']*'|[^ ])+/g) ?? [];
+  let isChanged = false;
+  for (let at = 0; at < words.length && words[at]?.toLowerCase() !== "because"; at += 1) {
+    const spoken = beforeDuration.test(words[at] ?? "") ? readSpokenDuration(words.slice(at + 1)) : null;
+    // `90m` is a duration already, and is not respelled.
+    if (spoken === null || (spoken.length === 1 && /^(\d+[dhms])+$/.test(words[at + 1] ?? ""))) continue;
+    words.splice(at + 1, spoken.length, spoken.value);
+    isChanged = true;
+  }
+  return isChanged ? words.join(" ") : text;
+}
+
+const counted = /^(replicas?|pods?|workers?|instances?)$/i;
+
+/** The words after the verb, with each small word as the flag that it stands for in this verb. */
+export function withFlags({ params }: AnyAction, words: readonly string[]): readonly string[] {
+  if (Object.values(params).some(({ place }) => place === "rest")) return words;
+  const isOpen = (key: string): boolean => ["flag", "word"].includes(params[key]?.place ?? "");
+  const isOwn = (word: string): boolean => Object.values(params).some(({ after }) => after === word);
+  const to = ["to", "revision", "replicas"].find(isOpen);
+  const said: string[] = [];
+  for (let at = 0; at < words.length; at += 1) {
+    const word = words[at]?.toLowerCase() ?? "";
+    const rest = words.slice(at + 1);
+    if (word === "because") return [...said, ...words.slice(at)];
+    const since = isOpen("since") ? sinceIn(words.slice(at)) : null;
+    if (since !== null) {
+      said.push("--since", since.value);
+      at += since.length - 1;
+    } else if (["to", "--to", "--to-revision"].includes(word) && to !== undefined && rest.length > 0) {
+      const skipped = to !== "replicas" && rest.length > 1 && /^rev(ision)?$/i.test(rest[0] ?? "") ? 1 : 0;
+      const number = readSpokenNumber(rest.slice(skipped));
+      const length = skipped + (number?.length ?? 1);
+      said.push(`--${to}`, String(number?.value ?? rest[skipped]));
+      at += length + (to === "replicas" && counted.test(rest[length] ?? "") ? 1 : 0);
+    } else if (["for", "every", "from", "until"].includes(word) && isOpen(word) && !isOwn(word) && rest.length > 0) {
+      said.push(`--${word}`);
+    } else {
+      const number = to === "replicas" && at > 0 ? readSpokenNumber(words.slice(at)) : null;
+      said.push(String(number?.value ?? words[at]));
+      if (number !== null) at += number.length - (counted.test(words[at + number.length] ?? "") ? 0 : 1);
+    }
+  }
+  return said;
+}
+
+/** `since 1h`, `for the last 30m`, `last hour`. */
+function sinceIn(words: readonly string[]): { readonly value: string; readonly length: number } | null {
+  const lead = /^(since|((for|in|of|from|over) )?(the )?(last|past)) /i.exec(words.slice(0, 4).join(" "))?.[0];
+  if (lead === undefined) return null;
+  const length = lead.trim().split(" ").length;
+  const rest = words.slice(length);
+  const spoken = readSpokenDuration(rest);
+  if (spoken !== null) return { value: spoken.value, length: length + spoken.length };
+  const one = readSpokenDuration(["a", ...rest.slice(0, 1)]);
+  return one === null ? null : { value: one.value, length: length + 1 };
+}

@@ -1,0 +1,39 @@
+// Offers a command for each part of a sentence, and names all that none of them does.
+
+import type { Refusal } from "../../core/refusal.ts";
+import type { RefusalCode } from "../../core/refusal-codes.ts";
+import { orCommands } from "../../core/verbs/command-text.ts";
+import { answerFor, type Wanted } from "./later.ts";
+import type { Here } from "./phrases/schedule-time.ts";
+import { choicesOf, leftOutNote } from "./reply.ts";
+
+export interface Offered {
+  /** For each part, the commands that it may stand for. */
+  readonly parts: readonly (readonly Wanted[])[];
+  readonly leftOut: readonly string[];
+  readonly notes: readonly string[];
+}
+
+/** Pure. Nothing runs, not even a read: the person chooses the order. */
+export function offerParts({ parts, leftOut, notes }: Offered, code: RefusalCode, here: Here): Refusal {
+  const answers = parts.map((ways) => ways.map((wanted) => answerFor(wanted, here)));
+  const offers = answers.map((ways) => ways.flatMap(({ commands }) => commands)).filter((some) => some.length > 0);
+  const whys = [...new Set(answers.flat().flatMap(({ why }) => why ?? []))];
+  const [why = "No command fits", ...otherWhys] = whys;
+  const hint = [
+    ...(offers.length > 1 ? ["Each is a command of its own, with its own button."] : []),
+    ...(offers.length > 0 ? whys : otherWhys).map((one) => `${one}.`),
+    ...answers.flat().flatMap((one) => one.notes),
+    leftOutNote(leftOut),
+    ...notes,
+  ];
+  return {
+    kind: "refusal",
+    code,
+    message:
+      offers.length > 0 ? `Did you mean ${offers.map(orCommands).join(" and ")}?` : `${why}, so nothing was requested.`,
+    hint: [...new Set(hint)].filter((one) => one !== "").join("\n"),
+    choices: choicesOf([...new Set(offers.flat())]),
+    isOffer: true,
+  };
+}

@@ -1,0 +1,100 @@
+// Replies to a sentence with several targets or changes, or with a time or a condition.
+
+import type { Reply } from "../../core/ports/surface.ts";
+import { isRefusal, refuse } from "../../core/refusal.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import type { Failed } from "../../dispatch/handling.ts";
+import { parse } from "../../dispatch/parse/parse.ts";
+import { findTimes } from "../../dispatch/parse/times.ts";
+import { refusal } from "../../dispatch/refused.ts";
+import type { Wanted } from "./later.ts";
+import { type Line, phraseOf } from "./line.ts";
+import { type Asker, textOf } from "./names/asking.ts";
+import { exactCommands } from "./names/exact-commands.ts";
+import { offerParts } from "./offer-parts.ts";
+import { isOneCommand } from "./one-command.ts";
+import { type Parts, readParts } from "./phrases/parts.ts";
+import type { Part } from "./phrases/read-part.ts";
+import { quoted } from "./reply.ts";
+
+/** More buttons do not fit a phone's screen. The others are named as left out. */
+const maxParts = 8;
+/** Of one name that fits several objects. */
+const maxWays = 3;
+
+/** A verb's free text, and the time of a schedule, are its own. */
+const takesAllWords = ({ parsed }: Failed): boolean =>
+  !isRefusal(parsed) &&
+  (Object.values(parsed.action.params).some(({ isProse }) => isProse) ||
+    ("when" in parsed.action.params && /^r-| /.test(parsed.typed.command ?? "r-")));
+
+/** A shorter line needs no names for that. */
+export const mayHaveParts = (failed: Failed): boolean =>
+  !takesAllWords(failed) &&
+  !isOneCommand(failed, phraseOf(failed)) &&
+  (phraseOf(failed).split(/[ ,]+/).length > 2 || findTimes(phraseOf(failed)).length > 0);
+
+export async function replyByParts({ asker, text, known }: Line, failed: Failed): Promise<Reply | null> {
+  const parts = readParts(text, known);
+  const [only, ...others] = parts?.kind === "parts" ? parts.parts : [];
+  // A verb that takes such an end says best what is wrong with it.
+  const endKey = only?.end?.split(" ")[0]?.toLowerCase() ?? "";
+  const isOwnEnd =
+    !isRefusal(failed.parsed) &&
+    endKey in failed.parsed.action.params &&
+    others.length === 0 &&
+    only?.waitsFor.length === 0;
+  return parts === null || isOwnEnd ? null : replyToParts(asker, failed, parts);
+}
+
+async function replyToParts(asker: Asker, failed: Failed, read: Parts): Promise<Reply> {
+  const code = failed.code ?? "too-many-words";
+  if (read.kind !== "parts") {
+    const [why, hint] = whyNot(read);
+    return refusal({ ...refuse(code, `The bot can't ${why}, so nothing was requested.`, hint), isOffer: true });
+  }
+  const resolved = await Promise.all(read.parts.slice(0, maxParts).map((part) => resolve(asker, part)));
+  const leftOut = [
+    ...resolved.flatMap((one) => one.leftOut),
+    ...read.parts.slice(maxParts).map(({ said }) => said),
+    ...read.leftOut,
+  ];
+  const parts = resolved.map(({ ways }) => ways).filter((ways) => ways.length > 0);
+  const order =
+    read.isOrdered && parts.length > 1 ? ["The bot can't wait for one to end: press the next when it has."] : [];
+  const here = { now: asker.handling.deps.clock.now(), zone: asker.person.zone };
+  return refusal(offerParts({ parts, leftOut, notes: [...resolved.map(({ note }) => note), ...order] }, code, here));
+}
+
+function whyNot(read: Exclude<Parts, { readonly kind: "parts" }>): readonly [why: string, hint: string] {
+  if (read.kind === "unpaired")
+    return [
+      "tell which number belongs to which target",
+      "Put each number beside its target, as in “web to 6 and api to 1”.",
+    ];
+  if (read.kind === "exception")
+    return [`make the exception ${quoted([read.said])}`, "Name each target that you mean, as in “web and api”."];
+  const mention = quoted([`@${read.said}`]);
+  return [
+    `tell who ${quoted([read.said])} is`,
+    `Write a mention, such as ${mention}, and pick the person from Slack's list. For yourself, write “give me access”.`,
+  ];
+}
+
+interface Resolved {
+  readonly ways: readonly Wanted[];
+  readonly leftOut: readonly string[];
+  readonly note: string;
+}
+
+/** The resolver chooses each command's verb by the kind of its target, so that a button is what really runs. */
+async function resolve(asker: Asker, part: Part): Promise<Resolved> {
+  const reading = await exactCommands(asker, escapedText(textOf(part.parsed)), "for-button");
+  if (isRefusal(reading)) return { ways: [], leftOut: [part.said], note: reading.message };
+  const commands = reading?.commands.slice(0, reading.isSure ? 1 : maxWays) ?? [textOf(part.parsed)];
+  const ways = commands.flatMap((command) => {
+    const parsed = parse(escapedText(command), asker.handling.deps.verbs);
+    return isRefusal(parsed) ? [] : [{ ...part, parsed }];
+  });
+  return { ways, leftOut: ways.length === 0 ? [part.said] : part.leftOut, note: reading?.note ?? "" };
+}

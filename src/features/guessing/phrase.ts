@@ -1,0 +1,126 @@
+// Replies to a phrase in ordinary English, and to the command line of another tool.
+
+import type { Reply } from "../../core/ports/surface.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { escapedText } from "../../core/verbs/command-text.ts";
+import type { CommandDeps, Failed } from "../../dispatch/handling.ts";
+import { isQuestion } from "../../dispatch/inexact-text.ts";
+import { withoutCodeFormat } from "../../dispatch/parse/code-format.ts";
+import { parse } from "../../dispatch/parse/parse.ts";
+import type { Verbs } from "../../dispatch/parse/parsed.ts";
+import { tokenize } from "../../dispatch/parse/tokens.ts";
+import { translate } from "../../dispatch/parse/tools/translate.ts";
+import { refusal } from "../../dispatch/refused.ts";
+import { isMeant } from "./is-meant.ts";
+import { type Line, phraseOf } from "./line.ts";
+import { type Asker, askerAt, textOf } from "./names/asking.ts";
+import { exactCommands } from "./names/exact-commands.ts";
+import { nothing, type Understood, understand } from "./phrases/understand.ts";
+import { type Guess, leftOutNote, quoted, replyToGuess } from "./reply.ts";
+
+export async function replyToToolLine(handling: CommandDeps, failed: Failed): Promise<Reply | null> {
+  const words = tokenize(withoutCodeFormat(phraseOf(failed), null));
+  const { verbs } = handling.deps;
+  const [, topic] = /^([a-z][a-z -]*?) (?:--help|-h)$/.exec(phraseOf(failed)) ?? [];
+  if (topic !== undefined && verbs.has(topic))
+    return replyToGuess({ ...failed, verbs, code: "unknown-flag" }, { commands: [`help ${topic}`], isSure: true });
+  const translated = isRefusal(words) || failed.code === null ? null : translate(words, verbs);
+  if (translated === null || isSameLine(translated.command, failed, verbs)) return null;
+  const { command, note, isInstead } = translated;
+  if (isInstead) return refusal({ ...refuse("no-such-verb", note, "", [{ label: command, command }]), isOffer: true });
+  const asker = await askerAt(handling, failed.input.origin);
+  return asker && replyWith(asker, failed, { commands: [command], isSure: true, note });
+}
+
+export async function replyToPhrase({ asker, text, known }: Line, failed: Failed): Promise<Reply | null> {
+  const { verbs } = known;
+  const { parsed, code } = failed;
+  const understood = familyOf(text, verbs) ?? understand(text, known);
+  const { commands, isSure, ifTypo, leftOut } = understood;
+  const [first, ...others] = commands;
+  if (ifTypo !== null) return isRefusal(parsed) ? refusal(typo(ifTypo, failed)) : null;
+  if (first === undefined) {
+    const hasNoHint = isRefusal(parsed) && parsed.hint.startsWith("List of commands");
+    return hasNoHint && / |^(?:thanks|thx|ok|okay|cool|nvm|yes|no)\W*$/i.test(text)
+      ? refusal({ ...notUnderstood(), isOffer: true })
+      : null;
+  }
+  const meant = parse(escapedText(first), verbs);
+  if (isRefusal(meant)) return null;
+  if (isSameLine(first, failed, verbs))
+    return code === null && isQuestion(text)
+      ? replyWith(asker, failed, { commands: [first], isSure: true, leftOut })
+      : null;
+  const isTaken = isRefusal(parsed)
+    ? code === "no-such-verb" || understood.cues.length > 0
+    : isMeant({ text, typed: parsed, meant, isRefused: code !== null }, understood);
+  return isTaken ? replyWith(asker, failed, { commands: [first, ...others], isSure, leftOut }) : null;
+}
+
+/** Answers a question as the parser read it, and names the words that it passed over. */
+export async function replyToQuestion(
+  handling: CommandDeps,
+  failed: Failed,
+  leftOut: readonly string[],
+): Promise<Reply | null> {
+  const asker = await askerAt(handling, failed.input.origin);
+  if (asker === null || isRefusal(failed.parsed)) return null;
+  return replyWith(asker, failed, { commands: [textOf(failed.parsed)], isSure: true, leftOut: [leftOut] });
+}
+
+const notUnderstood = (): Refusal =>
+  refuse("no-such-verb", "That asks for no command, so nothing was done.", "To search the commands: `/ops help WORD`");
+
+/** A likeness of spelling gets no button: the person must type the change. */
+const typo = (command: string, { code }: Failed): Refusal =>
+  refuse(
+    code ?? "bad-argument",
+    "That is no command, so nothing was requested.",
+    `If it has a typo, type \`/ops ${command}\``,
+  );
+
+function isSameLine(command: string, { parsed }: Failed, verbs: Verbs): boolean {
+  const meant = parse(escapedText(command), verbs);
+  return isRefusal(meant) || (!isRefusal(parsed) && textOf(meant) === textOf(parsed));
+}
+
+/** `helm` alone lists the verbs that begin with it. */
+function familyOf(text: string, verbs: Verbs): Understood | null {
+  const word = text.toLowerCase().replace(/ (?:help|--help|-h)$/, "");
+  const family = [...verbs.keys()].filter((name) => name.startsWith(`${word} `));
+  return family.length < 2 ? null : { ...nothing, commands: [`help ${word}`], isSure: true, isExplained: true };
+}
+
+interface Meant extends Guess {
+  /** For each command. */
+  readonly leftOut?: Understood["leftOut"];
+}
+
+/** Commands that leave out different words each get a sentence. */
+function noteOn(commands: readonly (string | undefined)[], leftOut: Understood["leftOut"]): string {
+  const each = commands.flatMap((command, at) => (command === undefined ? [] : [{ command, said: leftOut[at] ?? [] }]));
+  if (new Set(each.map(({ said }) => said.join())).size === 1) return leftOutNote(each[0]?.said ?? []);
+  return each
+    .flatMap(({ command, said }) => (said.length === 0 ? [] : `\`/ops ${command}\` leaves out ${quoted(said)}.`))
+    .join("\n");
+}
+
+/** The resolver chooses each command's verb by the kind of its target, so that a button is what really runs. */
+async function replyWith(asker: Asker, failed: Failed, guess: Meant): Promise<Reply | null> {
+  const { verbs } = asker.handling.deps;
+  const wanted = guess.commands.slice(0, guess.isSure ? 1 : 3);
+  const readings = await Promise.all(wanted.map((command) => exactCommands(asker, escapedText(command), "for-button")));
+  const [best] = readings;
+  if (isRefusal(best)) return failed.refused(best);
+  const [first, ...others] = new Set(
+    readings.flatMap((one, at) => (isRefusal(one) ? [] : (one?.commands ?? wanted[at] ?? []))),
+  );
+  if (first === undefined) return null;
+  const shown = readings.map((one, at) => (isRefusal(one) ? undefined : (one?.commands[0] ?? wanted[at])));
+  const note = [noteOn(shown, guess.leftOut ?? []), guess.note, best?.note].filter((one) => one).join(" ");
+  const isSure = guess.isSure && best?.isSure !== false;
+  return replyToGuess(
+    { ...failed, verbs, code: failed.code ?? "bad-argument" },
+    { commands: [first, ...others], isSure, note },
+  );
+}

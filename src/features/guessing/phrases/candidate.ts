@@ -1,0 +1,23 @@
+// Defines a phrase as it was taken apart, and one way to read it.
+
+import type { Verbs } from "../../../dispatch/parse/parsed.ts";
+import type { KnownName } from "../names/name.ts";
+import type { Asked } from "./asks-for-change.ts";
+import type { Named } from "./choose-name.ts";
+import type { Mention } from "./mentions.ts";
+import type { Match } from "./samples.ts";
+import type { Sentence, Word } from "./sentence.ts";
+
+export interface Phrase extends Sentence {
+  readonly verbs: Verbs;
+  readonly mentions: readonly Mention[];
+  readonly imagesOf: (name: KnownName) => readonly string[];
+  readonly isKnownWord: (word: Word) => boolean;
+}
+
+export interface Candidate {
+  readonly match: Match;
+  readonly phrase: Phrase;
+  readonly named: Named;
+  readonly asked: Exclude<Asked, "nothing"> | "read";
+}

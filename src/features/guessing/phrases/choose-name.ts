@@ -1,0 +1,128 @@
+// Chooses which of a phrase's names a verb is about, and spells it as the verb takes it.
+
+import { resourceName } from "../../../core/kube/kube.ts";
+import type { Param } from "../../../core/verbs/params.ts";
+import { takesRollouts } from "../../../kubernetes/argo-rollout.ts";
+import type { KnownName } from "../names/name.ts";
+import { isEnvironment, type Mention } from "./mentions.ts";
+import type { Intent } from "./samples.ts";
+
+export interface Named {
+  /** Parameter → text. */
+  readonly typed: Readonly<Record<string, string>>;
+  readonly cluster: string | null;
+  readonly namespace: string | null;
+  readonly mentions: readonly Mention[];
+  /** What became the verb's target. */
+  readonly target: Mention | null;
+  readonly known: KnownName | null;
+}
+
+/** The place of a freeze or a window, which has a syntax of its own. */
+const isScope = ({ usage }: Param<unknown>): boolean => usage === "SCOPE" || usage === "PLACE";
+
+const isPlace = ({ kind }: KnownName): boolean => kind === "namespace" || kind === "cluster";
+
+/** The parameter that takes a name. */
+export function nameParam({ parsed: { action, typed }, on }: Intent): readonly [string, Param<unknown>] | undefined {
+  const open = Object.entries(action.params).filter(([key]) => typed[key] === undefined);
+  const byWord = on === undefined ? undefined : open.find(([, { place }]) => place === "word" || place === "rest");
+  return open.find(([, { target, usage }]) => target !== undefined || usage === "RELEASE") ?? byWord;
+}
+
+/** The parameter that takes free text. */
+export const proseKey = ({ parsed }: Intent): string | undefined =>
+  Object.entries(parsed.action.params).find(([, { isProse, place }]) => isProse === true && place === "rest")?.[0];
+
+/** One choice for each object that may be meant. `mentions` come in the order in which they are preferred. */
+export function chooseNames(intent: Intent, mentions: readonly Mention[]): readonly Named[] {
+  const [key, param] = nameParam(intent) ?? [];
+  const fitting = (mention: Mention): readonly KnownName[] =>
+    param === undefined ? [] : mention.names.filter((name) => fits(name, intent, param));
+  const isLiteral = (one: Mention): boolean =>
+    one.names.length === 0 && !isEnvironment(one) && takesLiteral(intent, param);
+  const objects = mentions.filter((one) => isLiteral(one) || fitting(one).some((name) => !isPlace(name)));
+  const certain = objects.filter(({ isAlsoWord, names }) => !isAlsoWord && names.length > 0);
+  const literal = objects.filter(({ names, literal }) => names.length === 0 && literal.includes("/"));
+  const likely = [literal, certain, objects].find((some) => some.length > 0) ?? [];
+  const chosen = likely.filter(({ words }) => words[0]?.clause === likely[0]?.words[0]?.clause);
+  if (key === undefined || chosen.length === 0) return [placeAlone(intent, mentions)];
+  return chosen.flatMap((target) => {
+    const place = placeIn(
+      mentions.filter((one) => !chosen.includes(one)),
+      target,
+    );
+    const names = fitting(target).filter((name) => !isPlace(name));
+    const here = names.filter(({ namespace }) => namespace === place.namespace);
+    const distinct = [...new Map((here.length > 0 ? here : names).toReversed().map((one) => [one.name, one])).values()];
+    return (distinct.length === 0 ? [null] : distinct.toReversed()).map((known) => ({
+      ...(param?.target !== undefined || "namespace" in intent.parsed.action.params ? place : noPlace),
+      ...(known?.kind === "release" ? { namespace: place.namespace ?? known.namespace } : {}),
+      typed: { [key]: known === null ? target.literal : spelling(known, intent) },
+      mentions: [target, ...place.mentions],
+      target,
+      known,
+    }));
+  });
+}
+
+const noPlace = { cluster: null, namespace: null } as const;
+
+const takesLiteral = ({ on }: Intent, param: Param<unknown> | undefined): boolean =>
+  param?.target === undefined ? on?.includes("workload") === true : param.target.scope !== "place";
+
+function fits(name: KnownName, { on }: Intent, { target, usage }: Param<unknown>): boolean {
+  if (on !== undefined) return on.split(" ").includes(name.kind);
+  if (target === undefined) return usage === "RELEASE" && name.kind === "release";
+  if (isPlace(name)) return target.scope !== "object";
+  if (name.object === undefined) return false;
+  const kinds = [...target.kinds, ...(target.otherwise ?? [])];
+  const isRollout = name.kind === "rollout" && takesRollouts(target);
+  return target.kinds.length === 0 || isRollout || kinds.includes(resourceName(name.object));
+}
+
+/** `run NAME` is a runbook, and a verb for any kind looks for workloads first. */
+function spelling({ kind, name }: KnownName, { parsed: { action } }: Intent): string {
+  const isAnyKind = action.name === "describe" || action.name === "delete";
+  const needsKind = action.name === "run" || (isAnyKind && /^(?:node|cronjob|job)$/.test(kind));
+  return needsKind ? `${kind}/${name}` : name;
+}
+
+function placeIn(mentions: readonly Mention[], target: Mention | null) {
+  const of = (kind: KnownName["kind"], mention?: Mention) => mention?.names.find((name) => name.kind === kind)?.name;
+  const inCluster = mentions.find(
+    (one) => of("cluster", one) !== undefined || (isEnvironment(one) && !one.names.length),
+  );
+  const namespaces = mentions.filter((one) => one !== inCluster && of("namespace", one) !== undefined);
+  // “the orders data” says nothing about a namespace called data.
+  const holdsTarget = (one: Mention) => target?.names.some(({ namespace }) => namespace === of("namespace", one));
+  const inNamespace = namespaces.find((one) => !one.isAlsoWord || (holdsTarget(one) ?? true));
+  return {
+    cluster: of("cluster", inCluster) ?? inCluster?.literal ?? null,
+    namespace: of("namespace", inNamespace) ?? null,
+    mentions: [inCluster, inNamespace].filter((one) => one !== undefined),
+  };
+}
+
+function placeAlone(intent: Intent, mentions: readonly Mention[]): Named {
+  const { params } = intent.parsed.action;
+  const [key, param] = nameParam(intent) ?? [];
+  const { cluster, namespace, mentions: used } = placeIn(mentions, null);
+  const named = { ...noPlace, typed: {}, mentions: used, target: null, known: null };
+  const place = used.at(-1);
+  if (key !== undefined && param !== undefined && place !== undefined) {
+    const isTaken =
+      place.names.length === 0 ? param.target?.scope !== "object" : place.names.some((one) => fits(one, intent, param));
+    const both = cluster === null ? namespace : `${cluster}:${namespace === null ? "" : `${namespace}/`}`;
+    const text = param.target === undefined ? (namespace ?? cluster) : both;
+    if (isTaken && text !== null) return { ...named, typed: { [key]: text }, target: place };
+  }
+  if ("namespace" in params || param?.target !== undefined) return { ...named, cluster, namespace };
+  if (Object.values(params).some(isScope)) return named;
+  const isAboutCluster = "cluster" in params && cluster !== null;
+  return {
+    ...named,
+    ...(isAboutCluster ? { cluster } : {}),
+    mentions: used.filter((one) => one.names[0]?.kind !== "namespace"),
+  };
+}

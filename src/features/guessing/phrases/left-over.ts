@@ -1,0 +1,154 @@
+// Finds the words that a command does not explain, and says whether they make a change doubtful.
+
+import { stem } from "../../../core/text/stem.ts";
+import { isBuiltInKind } from "../../../dispatch/parse/kind-names.ts";
+import type { Candidate } from "./candidate.ts";
+import { nameParam, proseKey } from "./choose-name.ts";
+import { moodOf } from "./mood.ts";
+import { withClasses } from "./samples.ts";
+import type { Word } from "./sentence.ts";
+import { fillers, imperativeStarts } from "./vocabulary.ts";
+
+/** Of these classes, a word describes the target or asks to see it. */
+const harmless = /^(?:BROKEN|WELL|SHOW|POD|PREVIOUS|MY)$/;
+
+/** What people call a name of each kind: “the invoices cronjob”. */
+const kindAliases: Readonly<Record<string, string>> = {
+  workload: "deploy release rollout container server version",
+  rollout: "rollout canary release deploy version",
+  job: "job run batch",
+  cronjob: "job cronjob cron run batch schedule task",
+  spark: "spark job run schedule batch",
+  release: "release",
+  app: "argo argocd flux kustomization git",
+  dataset: "dataset data table",
+  runbook: "runbook pipeline playbook",
+  node: "node machine host",
+};
+
+export function leftOver({ phrase, named, match, asked }: Candidate, explained: readonly Word[]): readonly Word[] {
+  const { context = "" } = match.intent;
+  const ofKinds = named.target?.names.map(({ kind }) => kindAliases[kind] ?? "") ?? [];
+  const expected = new Set([...ofKinds, context].join(" ").split(" ").map(stem));
+  return phrase.words.filter((word) => {
+    if (explained.includes(word)) return false;
+    const mention = phrase.mentions.find(({ words }) => words.includes(word));
+    if (word.value !== null) return word.value.kind !== "SINCE" && !expected.has(word.value.kind);
+    if (mention?.isAlsoWord === false) return !mention.names.some(({ kind }) => expected.has(kind.toUpperCase()));
+    const isKindOfTarget = isBuiltInKind(word.text) && named.target?.literal.startsWith(word.text) === true;
+    const isFiller =
+      fillers.has(word.stem) ||
+      imperativeStarts.has(word.text) ||
+      withClasses(word.stem).some((name) => harmless.test(name));
+    const isOfSamples = match.intent.stems.has(word.stem) && (asked === "read" || !/(?:ed|ing)$/.test(word.text));
+    const asksForState =
+      asked === "read" &&
+      /^(?:status|state|history|progress|active|ls|top|describe)$/.test(word.text) &&
+      match.cues.length > 0 &&
+      named.target === null;
+    return !(isFiller || asksForState || isOfSamples || isKindOfTarget || expected.has(word.stem));
+  });
+}
+
+/** With these, an order is about something else than the one name that it has. */
+const otherThings = /^(?:other|others|else|rest|every|each|half|some)$/;
+
+/** After a verb they make it a noun: “restart count”, “rollback plan”. */
+const aboutChanges = new Set(
+  `status state history log event count counter time progress option plan policy button command request procedure
+  reason result window limit loop metric alert note frequency rate docs guide process strategy notification`
+    .split(/\s+/)
+    .map(stem),
+);
+
+/**
+ * A word that no sample explains may be the real target, as in “restart the checkout database”, or make the order
+ * something else, as in “rollback history”. So only a remark in another clause may be left, or a few words away from a clear target.
+ */
+export function leavesDoubt(candidate: Candidate, left: readonly Word[]): boolean {
+  const { phrase, named, match } = candidate;
+  const clause = moodOf(phrase.words.filter((word) => word.clause === match.cues[0]?.clause)).order;
+  const near = left.filter((word) => clause.includes(word));
+  if (match.intent.parsed.action.name === "delete" && (near.length > 0 || namesOtherKind(candidate, clause)))
+    return true;
+  if (proseKey(match.intent) !== undefined) return near.length > 1;
+  if (left.some((word) => isPlace(word, phrase.words))) return true;
+  if (clause.some((word) => otherThings.test(word.text) && !match.cues.includes(word))) return true;
+  const isAbout = ({ text, value }: Word): boolean =>
+    /^(?:list|help|info|information|know|see|show|check)$/.test(text) ||
+    (value?.kind === "SINCE" && !match.intent.context?.includes("SINCE"));
+  if (
+    clause.some(
+      (word) =>
+        isAbout(word) &&
+        !match.cues.includes(word) &&
+        !named.target?.words.includes(word) &&
+        !match.intent.stems.has(word.stem),
+    )
+  )
+    return true;
+  const isMentioned = (word: Word): boolean =>
+    phrase.mentions.some(({ words, isAlsoWord }) => !isAlsoWord && words.includes(word));
+  if (
+    near.some(
+      (word) => word.value !== null || isMentioned(word) || aboutChanges.has(word.stem) || isBuiltInKind(word.text),
+    )
+  )
+    return true;
+  // In “scale billing-v2 to 3 like payments”, the number is that of the word before it.
+  const isBeforeTarget = ({ value, from }: Word): boolean =>
+    value !== null && from < (named.target?.words[0]?.from ?? 0);
+  if (near.some((word) => clause.some((one) => one.from > word.from && isBeforeTarget(one)))) return true;
+  // “kill that giant query”: the verb's form asks which one.
+  const [, param] = nameParam(match.intent) ?? [];
+  if (
+    param === undefined ||
+    (param.target === undefined && named.target === null && near.length === 1 && clause.at(-1) !== near[0])
+  )
+    return near.length > 3 || (param === undefined && near.length > 0 && match.weight < 1.4 && !isUnmistakable(match));
+  const target = named.target?.words ?? [];
+  if (
+    target.length === 0 &&
+    clause.some(({ text }) => /^(?:everything|all)$/.test(text)) &&
+    match.intent.parsed.action.params.target
+  )
+    return true;
+  if (!target.some((word) => clause.includes(word))) return near.length > 0;
+  return near.length > 2 || near.some((word) => isBeside(word, target, clause));
+}
+
+/** A place that the command leaves out, in whichever clause: “on eu-west, roll it back”, “cluster europe”. */
+function isPlace(word: Word, words: readonly Word[]): boolean {
+  const clause = words.filter(({ clause, text }) => clause === word.clause && !/^(?:the|our)$/.test(text));
+  const at = clause.indexOf(word);
+  const isNamed = [clause[at - 1], clause[at + 1]].some((one) =>
+    /^(?:cluster|namespace|ns|env|environment|region|zone)$/.test(one?.text ?? ""),
+  );
+  return isNamed || (clause.length === 2 && /^(?:in|on|for)$/.test(clause[0]?.text ?? ""));
+}
+
+/** A verb that is no everyday word means the same whatever follows. */
+const isUnmistakable = ({ cues }: Candidate["match"]): boolean =>
+  cues.some(({ text }) => /^un|^breakglass$|^kubeconfig$/.test(text));
+
+/** It is a part of the target or its place: “the checkout cache”, “the cache of checkout”, “checkout in europe”. */
+function isBeside(word: Word, target: readonly Word[], clause: readonly Word[]): boolean {
+  const content = clause.filter(({ text }) => !/^(?:the|a|an|our|my)$/.test(text));
+  const at = content.indexOf(word);
+  const [before, after, next] = [content[at - 1], content[at + 1], content[at + 2]];
+  if (before === target.at(-1) || after === target[0]) return true;
+  return (
+    /^(?:in|on|at|to)$/.test(before?.text ?? "") ||
+    (/^(?:of|for|in|on|behind)$/.test(after?.text ?? "") && next === target[0])
+  );
+}
+
+/** Deleting “the checkout pod” must not delete the Deployment. */
+function namesOtherKind({ named }: Candidate, clause: readonly Word[]): boolean {
+  const isOwn = ({ text }: Word): boolean =>
+    named.target?.literal.startsWith(`${text}/`) === true || text === named.known?.object?.kind.kind.toLowerCase();
+  return clause.some(
+    (word) =>
+      (isBuiltInKind(word.text) || word.text === "my" || withClasses(word.stem).includes("POD")) && !isOwn(word),
+  );
+}

@@ -1,0 +1,64 @@
+// Sets aside what holds for a whole sentence: its reason, its times and conditions, and a dry run.
+
+import { reasonAfter } from "../../../core/verbs/reason.ts";
+import { timeInReason } from "../../../dispatch/parse/reason-time.ts";
+import { findTimes, type Timed, withoutTimes } from "../../../dispatch/parse/times.ts";
+import { withDaysOfRanges, withLimits, withUntil } from "./ranges.ts";
+import { isChange, readPart } from "./read-part.ts";
+import { splitDryRun } from "./sentence.ts";
+import type { Known } from "./understand.ts";
+
+export interface Line {
+  /** With spaces in place of `waits`. */
+  readonly text: string;
+  readonly waits: readonly Timed[];
+  readonly reason: string | null;
+  /** What followed `because` said when. */
+  readonly isReasonTimed: boolean;
+  readonly isDryRun: boolean;
+}
+
+export function splitLine(phrase: string, known: Known): Line {
+  const [, order = "", after = ""] = /^(.*?)(?:\bbecause\b(.*))?$/is.exec(phrase) ?? [];
+  const { rest, isDryRun } = splitDryRun(order);
+  const given = reasonAfter(after.replace(/(?<!\S)--dry-run(?!\S)/i, ""));
+  const timed = timeInReason(given);
+  const start = withPlainLists(withUntil(rest)).trimEnd();
+  const line = timed === null ? start : `${start}, ${timed.when}`;
+  const waits = withLimits(withDaysOfRanges(findTimes(line), line), line)
+    .filter(({ kind, from }) => kind === "time" || kind === "condition" || from > start.length)
+    .map((one) => beforeOrder(one, line, known));
+  return {
+    text: withoutTimes(line, waits),
+    waits,
+    reason: timed === null ? given || null : timed.cause,
+    isReasonTimed: timed !== null,
+    isDryRun: isDryRun || /--dry-run/i.test(after),
+  };
+}
+
+/** `a,b`, `a & b` and `a -> 3` as words say them, but not in a flag. `schedule` without quotes only announces the time. */
+const withPlainLists = (text: string): string =>
+  text
+    .replace(/^(?:please )?schedule (?:an? )?(?!["'])/i, "")
+    .replaceAll(
+      /"[^"]*"|\S*=\S*|(?<!\S)--?[a-z][\w-]* \S+,\S+|(?<=\w),(?=[a-z])|(?<= )(?:&&?|\+|as well as|->|→)(?= )/gi,
+      (found) => (/["=]|^--?[a-z]/i.test(found) ? found : found === "," ? ", " : /[>→]/.test(found) ? "to" : "and"),
+    );
+
+/** Without a comma, a condition at the start ends where the order begins: “once it is green promote ranking”. */
+function beforeOrder(timed: Timed, line: string, known: Known): Timed {
+  if (
+    timed.kind !== "condition" ||
+    /\w/.test(withoutTimes(line, [timed]).replace(/\b(?:ok|so|please|pls|hey)\b/gi, ""))
+  )
+    return timed;
+  const spaces = [...timed.text.matchAll(/ /g)].slice(1, 12).map(({ index }) => index);
+  const at = spaces.find((index) => {
+    const command = readPart(timed.text.slice(index), known);
+    return (
+      isChange(command) && !/\b(?:we|i|you|to|the)$/i.test(timed.text.slice(0, index)) && command?.leftOut.length === 0
+    );
+  });
+  return at === undefined ? timed : { ...timed, text: timed.text.slice(0, at), to: timed.from + at };
+}

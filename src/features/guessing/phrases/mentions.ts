@@ -1,0 +1,135 @@
+// Finds the words of a phrase that name something.
+
+import { isOneEditApart } from "../../../core/text/nearest.ts";
+import { isBuiltInKind } from "../../../dispatch/parse/kind-names.ts";
+import { type KnownName, matchNames } from "../names/name.ts";
+import type { Word } from "./sentence.ts";
+import { wordClasses } from "./vocabulary.ts";
+
+export interface Mention {
+  readonly words: readonly Word[];
+  /** Empty for what only looks like a name, such as that of a pod. */
+  readonly names: readonly KnownName[];
+  /** What a command takes if no name is known. */
+  readonly literal: string;
+  /** The word is also ordinary English, so it need not be meant as a name. */
+  readonly isAlsoWord: boolean;
+  readonly isMisspelled: boolean;
+  /** It is named as what is not meant: “all but cart”. */
+  readonly isExcluded?: boolean;
+}
+
+/** They stay in the command where no cluster has that name, so that it is refused and does not run somewhere else. */
+const environments = /^(?:prod|production|stag(?:e|ing)|stg|dev|development|qa|uat|test|testing|preprod|sandbox)$/;
+
+export const isEnvironment = ({ literal }: Mention): boolean => environments.test(literal);
+
+export function findMentions(
+  words: readonly Word[],
+  names: readonly KnownName[],
+  isKnownWord: (word: Word) => boolean,
+): readonly Mention[] {
+  const mentions: Mention[] = [];
+  for (let at = 0; at < words.length; at += 1) {
+    if (mentions.length > 0 && isSearchedFor(words, at)) continue;
+    const found = severalWords(words.slice(at), names) ?? oneWord(words, at, { names, isKnownWord });
+    if (found === null) continue;
+    mentions.push({ ...found, isExcluded: isExcluded(words.slice(0, at), mentions.at(-1)) });
+    at += found.words.length - 1;
+  }
+  return mentions;
+}
+
+/** In “logs of cart containing payments”, a name is only text. */
+const isSearchedFor = (words: readonly Word[], at: number): boolean =>
+  /^(?:contain(?:s|ing)?|match(?:es|ing)?|mention(?:s|ing)?|saying|grep)$/.test(words[at - 1]?.text ?? "") &&
+  words.some(({ text }) => /^(?:logs?|lines?)$/.test(text));
+
+const excludes =
+  /(?:\b(?:except|excepting|excluding|exclude|besides|without|ignoring|skip|skipping|minus|leave|(?:other|rather) than|instead of|(?:apart|aside) from)|(?<!\b(?:is|are|was|were|do|does|did|has|have|can|will|why) )\bnot|\b(?:all|every\w*|any\w*)\b.* (?:but|save))(?: (?:for|the|in|on|of|from|namespace|node))*$/;
+
+/** “debug” in “logs except debug” asks for nothing. */
+export const isExcepted = (word: Word, words: readonly Word[]): boolean =>
+  words.some(
+    ({ text, clause, from }) =>
+      /^(?:except|excluding|without)$/.test(text) && clause === word.clause && from < word.from,
+  );
+
+/** An exception holds for the whole list that follows it. */
+function isExcluded(before: readonly Word[], last: Mention | undefined): boolean {
+  const said = (words: readonly Word[]): string => words.map(({ text }) => text || "#").join(" ");
+  const between = before.slice(before.findIndex(({ from }) => from === last?.words.at(-1)?.from) + 1);
+  return (
+    excludes.test(said(before)) || (last?.isExcluded === true && /^(?:(?:and|or|nor|the) ?)*$/.test(said(between)))
+  );
+}
+
+const squeezed = (text: string): string => text.replaceAll(/[-_]/g, "");
+const plain = { isAlsoWord: false, isMisspelled: false };
+
+/** `nightly load`, `node 2` and `check out`. */
+function severalWords(words: readonly Word[], all: readonly KnownName[]): Mention | null {
+  for (const length of [4, 3, 2]) {
+    const some = words.slice(0, length);
+    if (some.length < length || some[0]?.clause !== some.at(-1)?.clause) continue;
+    const literal = some.map(({ text, value }) => value?.text.toLowerCase() ?? text).join("-");
+    const names = all.filter(({ name }) => squeezed(name) === squeezed(literal));
+    if (names.length > 0) return { ...plain, words: some, names, literal };
+  }
+  return null;
+}
+
+interface Known {
+  readonly names: readonly KnownName[];
+  readonly isKnownWord: (word: Word) => boolean;
+}
+
+function oneWord(words: readonly Word[], at: number, { names: all, isKnownWord }: Known): Mention | null {
+  const [before, word] = [words[at - 1], words[at]];
+  if (word === undefined || (word.value !== null && word.value.kind !== "QUOTED")) return null;
+  const literal = word.value?.text ?? word.text;
+  const mention = { ...plain, words: [word], literal, names: [] };
+  const exact = all.filter(({ name }) => squeezed(name) === squeezed(literal));
+  const isPlaced =
+    /^(?:in|namespace|ns)$/.test(before?.text ?? "") || /^(?:namespace|ns)$/.test(words[at + 1]?.text ?? "");
+  // In “scale search to 3” and “logs of search”, only a name can stand there.
+  const isObject =
+    exact.some(({ kind }) => kind === "workload" || kind === "rollout") &&
+    (/^(?:of|from)$/.test(before?.text ?? "") ||
+      (wordClasses.get("CHANGED")?.has(before?.stem ?? "") === true &&
+        /^(?:to|up|down|back|)$/.test(words[at + 1]?.text ?? "")));
+  if (exact.length > 0)
+    return {
+      ...mention,
+      names: exact,
+      isAlsoWord: (isKnownWord(word) && !isPlaced && !isObject) || word.value !== null,
+    };
+  if (word.value !== null) return null;
+  if (
+    environments.test(literal) &&
+    (!isKnownWord(word) ||
+      /^(?:in|on)$/.test(before?.text ?? "") ||
+      /^(?:cluster|env|environment)$/.test(words[at + 1]?.text ?? ""))
+  )
+    return { ...mention, names: matchNames(all, literal).filter(({ kind }) => kind === "cluster") };
+  if (isKnownWord(word) || literal.length < 3) return null;
+  if (/[/:]/.test(literal)) return { ...mention, names: literal.includes("/") ? [] : matchNames(all, literal) };
+  const begun = literal.length < 4 ? [] : matchNames(all, literal);
+  const parts = all.filter(({ name }) => name.split("-").includes(literal) || `${name}s` === literal);
+  const inexact = begun.length > 0 ? begun : parts;
+  // A CronJob's Jobs begin with its name.
+  const names = inexact.some(({ kind }) => kind !== "job") ? inexact.filter(({ kind }) => kind !== "job") : inexact;
+  if (names.length > 0) return { ...mention, names };
+  const similar = literal.length < 5 ? [] : all.filter(({ name }) => isOneEditApart(literal, name));
+  // `node-4` is another node, and no typo of `node-1`.
+  if (similar.length > 0 && !/\d/.test(literal)) return { ...mention, names: similar, isMisspelled: true };
+  const kind = [before, words[at + 1]].find((one) => one !== undefined && isSingularKind(one.text));
+  if (kind === undefined)
+    return /^[a-z0-9]+(?:-[a-z0-9]+)+$/.test(literal) && !/-(?:off|up|in|out|back|down|to)$/.test(literal)
+      ? mention
+      : null;
+  return literal.includes("-") || kind === before ? { ...mention, literal: `${kind.text}/${literal}` } : null;
+}
+
+const isSingularKind = (text: string): boolean =>
+  isBuiltInKind(text) && !/(?<!s)s$|^(?:no|deploy|namespace|service)$/.test(text);

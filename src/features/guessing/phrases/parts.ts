@@ -1,0 +1,152 @@
+// Takes apart a sentence that one command can't hold: several targets or changes, a time, a condition. Pure.
+
+import { exceptionIn } from "../../../dispatch/parse/extra-words.ts";
+import { isOnlyTimeOrCondition } from "../../../dispatch/parse/reason-time.ts";
+import { findTimes, type Timed } from "../../../dispatch/parse/times.ts";
+import { askedIn } from "./asked-parts.ts";
+import { isTakenBack } from "./asks-for-change.ts";
+import { type Line, splitLine } from "./line.ts";
+import { auditOfEach, plainGrantee } from "./named-people.ts";
+import { isChange, type Part, readPart } from "./read-part.ts";
+import { type Scanned, type Segment, segmentsOf } from "./segments.ts";
+import { readWords } from "./sentence.ts";
+import { type Simple, simpleSentences, textOf } from "./simple-sentences.ts";
+import { timesOfEach } from "./times-of-each.ts";
+import { type Known, scan, understand } from "./understand.ts";
+import { hasUndo, splitUndo, withUndo } from "./undo.ts";
+import { fillers } from "./vocabulary.ts";
+
+export type Parts =
+  | {
+      readonly kind: "parts";
+      readonly parts: readonly Part[];
+      readonly leftOut: readonly string[];
+      /** One is to follow another. */
+      readonly isOrdered: boolean;
+    }
+  /** Numbers and targets don't pair up. */
+  | { readonly kind: "unpaired" }
+  /** A change of everything but something. */
+  | { readonly kind: "exception"; readonly said: string }
+  /** Access for somebody who is named without a mention. */
+  | { readonly kind: "plain-name"; readonly said: string };
+
+/** Each is read several times. A longer sentence is read once, and the rest of it is named as left out. */
+const maxSegments = 20;
+
+/** null for a sentence that is one command for now, or none. */
+export function readParts(phrase: string, known: Known): Parts | null {
+  if (phrase.startsWith(">")) return null;
+  const undo = splitUndo(phrase);
+  const read = undo && partsOf(undo.rest, known, true);
+  return undo !== null && read?.kind === "parts" && read.parts.some(hasUndo)
+    ? { ...read, parts: read.parts.map((part) => withUndo(part, undo.said)) }
+    : partsOf(phrase, known, false);
+}
+
+/** With `isOneEnough`, also a sentence that is one command for now has parts. */
+function partsOf(phrase: string, known: Known, isOneEnough: boolean): Parts | null {
+  const said = splitLine(phrase, known);
+  const { text, waits } = said;
+  const exception = exceptionOfAll(text, known);
+  if (exception !== null) return { kind: "exception", said: exception };
+  const scanned = scanAll(text, known);
+  const segments = segmentsOf(scanned);
+  const grantee = plainGrantee(scanned, segments, known);
+  if (grantee !== null) return { kind: "plain-name", said: grantee };
+  // The times stay in the text, as the period of each.
+  const audits = auditOfEach(waits.length === 0 ? scanned : scanAll(phrase, known), known);
+  if (audits.length > 0) return { kind: "parts", parts: audits, leftOut: [], isOrdered: false };
+  const isSimple = segments.length < 2 && waits.length + scanned.times.length === 0;
+  if ((isSimple && !isOneEnough) || isTakenBack(scanned.words.slice(1))) return null;
+  if (segments.length > maxSegments) return null;
+  const lists = simpleSentences(segments, scanned, known);
+  if (lists === null)
+    return isChange(readPart(textOf(segments[0]?.words ?? [], scanned), known)) ? { kind: "unpaired" } : null;
+  const asked = askedIn(lists);
+  const waitsOf = timesOfEach(waits, segments, asked);
+  const parts = distinct(asked.flatMap((simple) => partOf(simple, waitsOf(simple), known)));
+  const isList = lists.some((list) => list.length > 1 && list.some((one) => asked.includes(one)));
+  const isPutOff = parts.some((part) => part.waitsFor.length > 0 || part.end !== null);
+  // Read as a whole, “and keep cart at 3” has a number too many.
+  const keepsOther =
+    parts.length > 0 && segments.some(({ words: [first] }) => /^(?:keep|leave)$/.test(first?.text ?? ""));
+  const isOne = parts.length < 2 && !isList && !isOneEnough && !(keepsOther && waits.length > 0 && !isPutOff);
+  if (isOne && (!isPutOff || (!said.isReasonTimed && takesItsTime(phrase, known)))) return null;
+  const unused = waits.filter((one) => !asked.some((simple) => waitsOf(simple).some(({ from }) => from === one.from)));
+  const unread = lists
+    .flat()
+    .filter((one) => !asked.includes(one) && saysSomething(one.item.segment) && !isUsedPlace(one.item.segment, parts));
+  const leftOut = [...unread.map(({ item }) => textOf(item.segment.words, scanned)), ...unused.map((one) => one.text)];
+  return {
+    kind: "parts",
+    ...withReason(parts, said, leftOut),
+    isOrdered: segments.some(({ joiner }) => joiner === "then"),
+  };
+}
+
+const scanAll = (text: string, known: Known): Scanned => ({
+  ...scan(readWords(text), known),
+  text,
+  times: findTimes(text),
+});
+
+const distinct = (parts: readonly Part[]): readonly Part[] => [
+  ...new Map(
+    parts.map((part) => [JSON.stringify([{ ...part.parsed, action: part.parsed.action.name }, part.waitsFor]), part]),
+  ).values(),
+];
+
+/** The reason and a dry run hold for each change. What can't be tried out is not offered for a dry run. */
+function withReason(all: readonly Part[], { reason, isDryRun }: Line, leftOut: readonly string[]) {
+  const isPlanned = ({ parsed }: Part): boolean => parsed.action.kind === "change";
+  const parts = all.filter(({ parsed }) => !isDryRun || parsed.action.kind !== "own");
+  return {
+    parts: parts.map((part): Part => {
+      const { parsed } = part;
+      return isPlanned(part)
+        ? { ...part, parsed: { ...parsed, reason: reason ?? parsed.reason, dryRun: parsed.dryRun || isDryRun } }
+        : part;
+    }),
+    leftOut: [
+      ...leftOut,
+      ...all.filter((part) => !parts.includes(part)).map(({ said }) => said),
+      ...(reason === null || parts.some(isPlanned) ? [] : [`because ${reason}`]),
+    ],
+  };
+}
+
+function exceptionOfAll(text: string, known: Known): string | null {
+  const said = exceptionIn(text);
+  const order = said === undefined ? "" : text.slice(0, text.indexOf(said));
+  const ofOne = order.replace(
+    /\b(?:all|every|each|any)(?:thing|where|one)?\b(?: (?:the |of the )?(?:\w+s|service|pod|node|deployment)\b)?/gi,
+    "",
+  );
+  return said !== undefined && ofOne !== order && isChange(readPart(ofOne, known)) ? said.trim() : null;
+}
+
+/** A read does not wait: its time is a period, or is left out. */
+function partOf({ command, text }: Simple, waitsFor: readonly Timed[], known: Known): readonly Part[] {
+  if (command === null) return [];
+  if (isChange(command) || waitsFor.length === 0) return [{ ...command, said: text, waitsFor }];
+  const times = waitsFor.map((one) => one.text);
+  const again = readPart(`${text} ${times.join(" ")}`, known);
+  const isUsed =
+    again?.parsed.action === command.parsed.action && again.leftOut.length === 0 && "since" in again.parsed.typed;
+  return [{ ...(isUsed ? again : { ...command, leftOut: [...command.leftOut, ...times] }), said: text, waitsFor: [] }];
+}
+
+/** “in staging, restart a and b” */
+const isUsedPlace = ({ words, isPlace }: Segment, parts: readonly Part[]): boolean =>
+  isPlace && words.length <= 2 && parts.every(({ said }) => said.toLowerCase().includes(` in ${words.at(-1)?.text}`));
+
+const saysSomething = ({ words }: Segment): boolean =>
+  words.some(({ stem, text }) => !fillers.has(stem) && !/^(?:well|respectively)$/.test(text));
+
+/** Such as “postpone it to Monday”. A title or a note that is only a time does not count. */
+function takesItsTime(phrase: string, known: Known): boolean {
+  const { isChange: isWhole, commands, leftOut } = understand(phrase, known);
+  const [, text = ""] = /^incident (?:resolve |mitigate |reopen )?(.*)/.exec(commands[0] ?? "") ?? [];
+  return isWhole && leftOut[0]?.length === 0 && !isOnlyTimeOrCondition(text);
+}

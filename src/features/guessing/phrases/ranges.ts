@@ -1,0 +1,62 @@
+// Finds what belongs to a start time and stands apart from it: the day after a range, and the limits of a repetition.
+
+import { dayMs, parseDuration } from "../../../core/time/duration.ts";
+import type { Timed } from "../../../dispatch/parse/times.ts";
+import { readValue } from "./values.ts";
+
+const clock = String.raw`(?:\d\d?(?::\d\d)? ?[ap]m|\d\d?:\d\d|noon|midday|midnight)`;
+const range = new RegExp(String.raw`\b(${clock})(?: to | through | ?[-–] ?)(?=${clock}\b)`, "gi");
+const shortRange = new RegExp(String.raw`\bfrom (\d\d?)(?: to | until | till? | ?[-–] ?)(?=${clock}\b)`, "gi");
+
+/** “18:00 to 22:00”, “18:00-22:00” and “from 6 to 10pm” with the word that `schedule` takes. */
+export const withUntil = (text: string): string => text.replace(range, "$1 until ").replace(shortRange, "at $1 until ");
+
+const startAlone = new RegExp(String.raw`^(?:(?:starting|from|at) )*(${clock}|\d\d?)(?: (?:utc|gmt|\w+/\S+))?$`, "i");
+const endWithDay = new RegExp(`^((?:until|till?) (${clock}) )(.+)$`, "i");
+const repeats = /\b(?:every|each|daily|nightly|hourly|\w+days|weekends|[a-z]{3}-[a-z]{3})\b/i;
+
+export function hourOf(said: string): number {
+  const [, hour = /night/i.test(said) ? "24" : "12", half] = /^(\d+)(?::\d\d)? ?([ap])?/i.exec(said) ?? [];
+  return half === undefined ? Number(hour) : (Number(hour) % 12) + (/p/i.test(half) ? 12 : 0);
+}
+
+/** In “from 18:00 until 22:00 on Friday”, the day is also that of the start. */
+export function withDaysOfRanges(times: readonly Timed[], line: string): readonly Timed[] {
+  return times.flatMap((end, at): readonly Timed[] => {
+    const start = times[at - 1];
+    const [, first] = (start?.kind === "time" ? startAlone.exec(start.text) : null) ?? [];
+    const [, until = "", last = "", day] = endWithDay.exec(end.text) ?? [];
+    if (first === undefined || day === undefined) return [end];
+    // Over midnight, one day may be that of either end. Taken as one time, it is not understood, and gets no offer.
+    const isOpen = hourOf(last) < hourOf(first) && !repeats.test(day) && !/^(?:tonight|utc|gmt|\w+\/\S+)$/i.test(day);
+    const from = isOpen ? end.from : end.from + until.length;
+    return [{ kind: "time", text: line.slice(from, end.to), from, to: end.to }];
+  });
+}
+
+const holidays = /\b(?:except|excluding|but not|not|skipping)(?: on| for)? (?:public |bank )?([\w-]*holidays)\b/i;
+
+/** The flag of `schedule` for “except holidays” or “for the next two weeks”, or null. */
+export function limitFlag(said: string): string | null {
+  const [, calendar] = holidays.exec(said) ?? [];
+  if (calendar !== undefined) return `--except ${calendar.toLowerCase()}`;
+  const [, isNext, length = ""] = /^for (the next )?(.+)$/i.exec(said) ?? [];
+  const words = (length.includes(" ") || /\d/.test(length) ? length : `one ${length}`).split(" ");
+  const read = readValue(words);
+  if (read === null || read.length !== words.length) return null;
+  // “every Friday for two days” says how long each change lasts.
+  const minMs = isNext === undefined ? 7 * dayMs : dayMs;
+  return (parseDuration(read.value.text) ?? 0) >= minMs ? `--ends ${read.value.text}` : null;
+}
+
+/** The limits of a time that repeats count as parts of it. */
+export function withLimits(times: readonly Timed[], line: string): readonly Timed[] {
+  if (!times.some(({ kind, text }) => kind === "time" && repeats.test(text))) return times;
+  const found = holidays.exec(line);
+  const except: readonly Timed[] =
+    found === null ? [] : [{ kind: "time", text: found[0], from: found.index, to: found.index + found[0].length }];
+  const ends = times.map(
+    (one): Timed => (one.kind === "end" && limitFlag(one.text)?.startsWith("--ends") ? { ...one, kind: "time" } : one),
+  );
+  return [...ends, ...except].toSorted((a, b) => a.from - b.from);
+}

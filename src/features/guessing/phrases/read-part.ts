@@ -1,0 +1,71 @@
+// Reads one simple sentence of a longer one as a command.
+
+import { isRefusal } from "../../../core/refusal.ts";
+import { escapedText } from "../../../core/verbs/command-text.ts";
+import { parse } from "../../../dispatch/parse/parse.ts";
+import type { Parsed } from "../../../dispatch/parse/parsed.ts";
+import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
+import { findTimes, type Timed, withoutTimes } from "../../../dispatch/parse/times.ts";
+import { tokenize } from "../../../dispatch/parse/tokens.ts";
+import { translate } from "../../../dispatch/parse/tools/translate.ts";
+import { type Known, understand } from "./understand.ts";
+
+export interface Command {
+  readonly parsed: Parsed;
+  readonly leftOut: readonly string[];
+  /** “until 06:00” or “for an hour”, where the command can't take it. */
+  readonly end: string | null;
+  /** A read that was asked for, and no remark such as “checkout is down”. Every change is. */
+  readonly isAsked: boolean;
+}
+
+export interface Part extends Command {
+  /** The words that it stands for. */
+  readonly said: string;
+  /** The times and conditions that put it off. Empty if it is for now. */
+  readonly waitsFor: readonly Timed[];
+}
+
+export function readPart(text: string, known: Known): Command | null {
+  const ends = findTimes(text).filter(({ kind }) => kind === "end");
+  const whole = commandFor(text, known);
+  if (ends.length === 0 || (isChange(whole) && whole?.leftOut.length === 0)) return whole;
+  const without = commandFor(withoutTimes(text, ends), known);
+  if (without === null || !isChange(without)) return whole;
+  const lost = ends.filter(
+    ({ text: said }) => !isChange(whole) || whole?.leftOut.some((one) => said.includes(one) || one.includes(said)),
+  );
+  return lost.length === 0 ? whole : { ...without, end: ends.map((one) => one.text).join(" ") };
+}
+
+export const isChange = (command: Command | null): boolean => command !== null && command.parsed.action.kind !== "read";
+
+function commandFor(spaced: string, known: Known): Command | null {
+  const text = spaced.replaceAll(/ +/g, " ").trim();
+  const exact = exactly(text, known);
+  // Nobody puts flags or `KEY=VALUE` into a phrase that begins with a verb.
+  if (exact !== null && /=|(?<!\S)--?[a-z]/i.test(text.replace(" --dry-run", ""))) return exact;
+  const { commands, leftOut, isAsked, ifTypo } = understand(text, known);
+  const parsed = commands[0] === undefined ? null : parse(escapedText(commands[0]), known.verbs);
+  const meant = parsed === null || isRefusal(parsed) ? null : { parsed, leftOut: leftOut[0] ?? [], end: null, isAsked };
+  const { target } = exact?.parsed.typed ?? {};
+  const isNamed = target === undefined || /[/:]/.test(target) || known.names.some(({ name }) => name === target);
+  const isBetter = isChange(exact) && isNamed && ifTypo === null && (!isChange(meant) || meant?.leftOut.length !== 0);
+  return isBetter ? exact : meant;
+}
+
+function exactly(text: string, { verbs, names }: Known): Command | null {
+  const words = tokenize(text);
+  const translated = isRefusal(words) ? null : translate(words, verbs);
+  // Another tool's line counts only if nothing of it is lost.
+  if (translated !== null && (translated.note !== "" || translated.isInstead)) return null;
+  const parsed = parse(escapedText(translated?.command ?? text), verbs);
+  if (isRefusal(parsed) || !hasValidArgs(parsed.action, parsed.typed)) return null;
+  const isExact = (word: string): boolean =>
+    /[=/]|^for$|^\d+[smhd]$/.test(word) || names.some(({ name }) => name === word);
+  // A verb that takes the rest of the line takes any words.
+  const hasWords = Object.entries(parsed.typed).some(
+    ([key, value]) => parsed.action.params[key]?.place === "rest" && value.split(" ").some((word) => !isExact(word)),
+  );
+  return hasWords || text.endsWith("?") ? null : { parsed, leftOut: [], end: null, isAsked: true };
+}

@@ -1,0 +1,201 @@
+// Turns a sample that a phrase fits into commands, and scores each by how much of the phrase it explains.
+
+import { isRefusal } from "../../../core/refusal.ts";
+import { escapedText } from "../../../core/verbs/command-text.ts";
+import { verbWord } from "../../../core/verbs/verb-aliases.ts";
+import { commandText } from "../../../dispatch/parse/command-text.ts";
+import { isBuiltInKind } from "../../../dispatch/parse/kind-names.ts";
+import { parse } from "../../../dispatch/parse/parse.ts";
+import { readArguments } from "./arguments.ts";
+import { askedBy } from "./asks-for-change.ts";
+import type { Candidate, Phrase } from "./candidate.ts";
+import { chooseNames, nameParam, proseKey } from "./choose-name.ts";
+import { freeText } from "./free-text.ts";
+import { leftOut } from "./left-out.ts";
+import { leavesDoubt, leftOver } from "./left-over.ts";
+import type { Mention } from "./mentions.ts";
+import { moodOf } from "./mood.ts";
+import { isListable, type Match, withClasses } from "./samples.ts";
+import type { Word } from "./sentence.ts";
+import { negations, reportMarkers } from "./vocabulary.ts";
+
+export interface Reading {
+  readonly command: string;
+  readonly isRead: boolean;
+  readonly score: number;
+  readonly rank: number;
+  /** It leaves nothing out that could change its meaning. */
+  readonly isWhole: boolean;
+  /** No word is left over. */
+  readonly isExplained: boolean;
+  /** What the phrase says and the command does not. */
+  readonly leftOut: readonly string[];
+  /** It is an order or a question, and no remark. */
+  readonly isAsked: boolean;
+  readonly cues: readonly string[];
+  /** It has all required arguments, so it opens no form. */
+  readonly isComplete: boolean;
+  readonly isMisspelled: boolean;
+}
+
+export const minScore = 0.3;
+
+export function readingsOf(match: Match, phrase: Phrase): readonly Reading[] {
+  const { action } = match.intent.parsed;
+  const isProse = proseKey(match.intent) !== undefined;
+  const asked = action.kind === "read" ? "read" : askedBy(match, { ...phrase, isProse });
+  if (asked === "nothing" || isOnlyName(action.name, phrase)) return [];
+  const clause = match.cues[0]?.clause;
+  const isNear = ({ words }: Mention): boolean => words[0]?.clause === clause;
+  const isExcluded = ({ words, isExcluded }: Mention): boolean =>
+    isExcluded === true ||
+    /^(?:instead|rather|not|except|leave)$/.test(
+      phrase.words.find((word) => word.clause === words[0]?.clause)?.text ?? "",
+    );
+  const free = phrase.mentions.filter(
+    (one) => !isExcluded(one) && (one.words.length > 1 || !one.words.some((word) => match.cues.includes(word))),
+  );
+  const mentions = isProse ? [] : [...free.filter(isNear), ...free.filter((one) => !isNear(one))];
+  return chooseNames(match.intent, mentions).flatMap((named) => reading({ match, phrase, named, asked }) ?? []);
+}
+
+/** In “logs of search”, the workload is meant, and not the verb that has its name. */
+function isOnlyName(verb: string, { words, mentions }: Phrase): boolean {
+  const said = words.filter(({ text }) => text === verb);
+  const isWorkload = (word: Word): boolean =>
+    /^(?:of|for|from|on)$/.test(words[words.indexOf(word) - 1]?.text ?? "") &&
+    mentions.some((one) => one.words.includes(word) && one.names.some(({ kind }) => kind === "workload"));
+  return said.length > 0 && said.every(isWorkload);
+}
+
+function reading(candidate: Candidate): Reading | null {
+  const { match, phrase, named, asked } = candidate;
+  const { intent, cues } = match;
+  const { action } = intent.parsed;
+  const nameTokens = named.mentions.flatMap(({ words }) => words);
+  const values = readArguments(intent, {
+    named,
+    images: named.known === null ? [] : phrase.imagesOf(named.known),
+    words: argumentTokens(candidate).filter((word) => !nameTokens.includes(word)),
+  });
+  const explained = [...cues, ...nameTokens, ...values.words];
+  const text = freeText(candidate, explained);
+  const left = leftOver(candidate, [...explained, ...text.words]);
+  if (asked === "change" && leavesDoubt(candidate, left)) return null;
+  const typed = { ...values.typed, ...text.typed };
+  const command = commandOf(candidate, typed);
+  if (command === null) return null;
+  const [key = "", param] = nameParam(intent) ?? [];
+  const lacks = Object.entries(action.params).filter(
+    ([name, { optional, place }]) =>
+      !optional && typed[name] === undefined && place !== "document" && place !== "field",
+  );
+  const hasName = typed[key] !== undefined && param !== undefined;
+  const isMisspelled = match.isMisspelled || named.mentions.some((one) => one.isMisspelled);
+  // Beside an order, other clauses are remarks.
+  const counted = asked === "change" ? left.filter(({ clause }) => clause === cues[0]?.clause) : left;
+  const cost = counted.reduce((sum, word) => sum + costOf(word, phrase), 0);
+  const bonus =
+    (hasName ? (named.known === null ? 0.3 : 0.4) : 0) + 0.2 * values.words.length + (asked === "read" ? 0 : 1);
+  const score = match.weight + bonus - cost - (lacks.length > 0 ? 0.2 : 0) - (match.isMisspelled ? 0.3 : 0);
+  // Whatever else somebody says about a service, its state is of use.
+  const isLastResort = action.name === "status" && named.known !== null;
+  return {
+    command,
+    isRead: asked !== "change",
+    score: isLastResort ? Math.max(score, minScore) : score,
+    rank: match.rank,
+    isWhole:
+      !text.isGuessed &&
+      left.length <= (named.known === null || match.weight < 0.5 ? 0 : 1) &&
+      !left.some((word) => isTopic(word, phrase)),
+    isExplained: left.length === 0,
+    leftOut: leftOut(candidate, { command, values: values.words, text: text.words, left }),
+    isAsked: asked !== "read" || asksToSee(candidate),
+    cues: cues.map(({ text }) => text),
+    isComplete: lacks.length === 0,
+    isMisspelled,
+  };
+}
+
+/** “show the logs” and “is cart up?” do, and “cart is down” does not. */
+function asksToSee({ phrase, match, named }: Candidate): boolean {
+  const { kind, words } = moodOf(phrase.words);
+  const isStatement = words.some(({ text }) => reportMarkers.has(text) || negations.has(text));
+  const [first] = words;
+  const isOrder = first !== undefined && withClasses(first.stem).includes("SHOW");
+  const start = words.find((word) => !/^(?:the|its|their)$/.test(word.text) && !named.target?.words.includes(word));
+  const isTopic = start !== undefined && match.cues.includes(start) && withClasses(start.stem).length === 1;
+  const isPolite = /^(?:can|could) you$/.test(`${phrase.words[0]?.text} ${phrase.words[1]?.text}`);
+  return kind === "question" || kind === "wish" || isOrder || isPolite || (!isStatement && isTopic);
+}
+
+/** An id or a name that a command leaves out counts most against it. */
+function costOf(word: Word, phrase: Phrase): number {
+  const isName = phrase.mentions.some(
+    ({ words, names, isAlsoWord }) => !isAlsoWord && names.length > 0 && words[0] === word,
+  );
+  if (isId(word) || isName) return 0.6;
+  return isTopic(word, phrase) ? 0.3 : 0.1;
+}
+
+const isId = ({ value }: Word): boolean => /^(?:REQUEST|INCIDENT|FOLLOWUP|ID|SEVERITY)$/.test(value?.kind ?? "");
+
+const isTopic = (word: Word, { isKnownWord, mentions }: Phrase): boolean =>
+  word.value !== null ||
+  isKnownWord(word) ||
+  mentions.some(({ words, names }) => names.length > 0 && words.includes(word));
+
+/** A change takes numbers and times from its own clause only: in “31 errors, scale up checkout”, 31 is no size. */
+function argumentTokens({ match, phrase, asked, named }: Candidate): readonly Word[] {
+  const isAlone = (word: Word): boolean =>
+    phrase.words.every((other) => other === word || other.clause !== word.clause);
+  const isOwn = (word: Word): boolean =>
+    word.clause === match.cues[0]?.clause || isId(word) || (word.value !== null && isAlone(word));
+  // Nor those of another thing that follows “and”.
+  const and = phrase.words.find(
+    ({ text, from }) => text === "and" && from > (named.target?.words[0]?.from ?? Infinity),
+  );
+  const isThing = (word: Word): boolean =>
+    (word.value === null && !phrase.isKnownWord(word)) || phrase.mentions.some(({ words }) => words.includes(word));
+  const hasOther =
+    and !== undefined &&
+    phrase.words.some((word) => word.clause === and.clause && word.from > and.from && isThing(word));
+  return asked === "read"
+    ? phrase.words
+    : phrase.words.filter((word) => isOwn(word) && !(hasOther && word.from > and.from));
+}
+
+function commandOf({ match, phrase, named, asked }: Candidate, typed: Readonly<Record<string, string>>): string | null {
+  const { action } = match.intent.parsed;
+  const verb = verbWord(action.name);
+  if (asked === "how-to") return `help ${verb}`;
+  if (asked === "permission") {
+    const kind = named.target === null ? phrase.words.find(isListable)?.text : undefined;
+    const ofKind = kind && `${kind}${named.namespace === null ? "" : ` -n ${named.namespace}`}`;
+    const target = Object.values(named.typed)[0] ?? ofKind ?? named.namespace ?? "";
+    return `can-i ${verb.replaceAll(" ", "-")} ${nameParam(match.intent)?.[1].target ? target : ""}`.trim();
+  }
+  const isEverywhere =
+    "allNamespaces" in action.params && named.namespace === null && !/-n\b|--namespace|-A\b/.test(phrase.flags);
+  const isClusterWide =
+    isBuiltInKind(typed.kind ?? typed.what ?? "") && /^(?:nodes?|namespaces?|ns)$/.test(typed.kind ?? typed.what ?? "");
+  const all = { ...inOrder(action.params, typed), ...(isEverywhere && !isClusterWide ? { allNamespaces: "" } : {}) };
+  const takesReason = action.kind === "change" || Object.values(action.params).some(({ usage }) => usage === "REASON");
+  const reason = takesReason && phrase.reason !== null ? ` because ${phrase.reason}` : "";
+  const command = `${commandText(action, all, { place: named })} ${phrase.flags}`.trim() + reason;
+  const parsed = parse(escapedText(command), phrase.verbs);
+  return isRefusal(parsed) || parsed.action.name !== action.name ? null : command;
+}
+
+/** After a word that is missing, the next one would be taken for it. */
+function inOrder(params: Match["intent"]["parsed"]["action"]["params"], typed: Readonly<Record<string, string>>) {
+  const positional = Object.entries(params).filter(
+    ([, { place, after }]) => /word|target|rest/.test(place) && after === undefined,
+  );
+  const gap = positional.findIndex(
+    ([key, { optional, place }]) => !optional && place !== "target" && typed[key] === undefined,
+  );
+  const dropped = gap === -1 ? [] : positional.slice(gap).map(([key]) => key);
+  return Object.fromEntries(Object.entries(typed).filter(([key]) => !dropped.includes(key)));
+}

@@ -1,0 +1,214 @@
+// Indexes the verbs' synonyms and samples, and finds those that a phrase fits.
+
+import MiniSearch from "minisearch";
+import { isRefusal } from "../../../core/refusal.ts";
+import { isOneEditApart } from "../../../core/text/nearest.ts";
+import { stem } from "../../../core/text/stem.ts";
+import type { Phrases } from "../../../core/verbs/phrases.ts";
+import { isBuiltInKind } from "../../../dispatch/parse/kind-names.ts";
+import { parse } from "../../../dispatch/parse/parse.ts";
+import type { Parsed, Verbs } from "../../../dispatch/parse/parsed.ts";
+import type { Mention } from "./mentions.ts";
+import { isAlertName, type Word } from "./sentence.ts";
+import { fillers, wordClasses } from "./vocabulary.ts";
+
+export interface Intent extends Phrases {
+  /** The verb, with the arguments that its key gives. */
+  readonly parsed: Parsed;
+  /** The stems of all words in its samples. */
+  readonly stems: ReadonlySet<string>;
+}
+
+interface Sample {
+  readonly intent: Intent;
+  /** Each group needs one of its choices. A choice is one term, or several that follow each other. */
+  readonly groups: readonly (readonly (readonly string[])[])[];
+  readonly excluded: readonly string[];
+  readonly isStatement: boolean;
+}
+
+export interface Match {
+  readonly intent: Intent;
+  readonly isStatement: boolean;
+  /** The words that the sample explains, other than names and values. */
+  readonly cues: readonly Word[];
+  /** Some cue has another ending than the sample's word: `restarted`, `silences`. */
+  readonly isInflected: boolean;
+  readonly isMisspelled: boolean;
+  readonly weight: number;
+  /** By BM25. It decides between matches of the same weight. */
+  readonly rank: number;
+}
+
+export interface SampleIndex {
+  isKnownWord(word: Word): boolean;
+  find(words: readonly Word[], mentions: readonly Mention[]): readonly Match[];
+}
+
+const isCapitals = (term: string): boolean => /^[A-Z]+$/.test(term);
+/** A sample that says `restarting` or `silenced` means that form alone. */
+const termOf = (word: string): string => (isCapitals(word) || /(?:ing|ed)$/.test(word) ? word : stem(word));
+
+export function indexSamples(verbs: Verbs): SampleIndex {
+  const samples = [...verbs.values()].flatMap(({ name, phrases = [] }) =>
+    phrases.flatMap((declared) => samplesOf(verbs, `${name} ${declared.args ?? ""}`, declared)),
+  );
+  const index = new MiniSearch<{ id: number; terms: string }>({
+    fields: ["terms"],
+    tokenize: (text) => text.split(" "),
+    processTerm: (term) => term,
+  });
+  index.addAll(samples.map(({ groups }, id) => ({ id, terms: groups.flat(2).map(termOf).join(" ") })));
+  const spellings = new Set(samples.flatMap(({ groups }) => groups.flat(2)).filter((word) => !isCapitals(word)));
+  for (const word of [...wordClasses.values()].flatMap((words) => [...words])) spellings.add(word);
+  const stems = new Set([
+    ...[...spellings].map(stem),
+    ...[...wordClasses.values()].flatMap((words) => [...words]),
+    ...fillers,
+  ]);
+  const isKnownWord = (word: Word): boolean => stems.has(word.stem) || isBuiltInKind(word.text);
+  return {
+    isKnownWord,
+    find(words, mentions) {
+      const terms = words.map((word) => {
+        const isUnknown = !isKnownWord(word) && !mentions.some((one) => one.words.includes(word) && one.names.length);
+        const meant = isUnknown && word.text.length > 3 ? [...spellings].filter((one) => isTypo(word.text, one)) : [];
+        return { word, sure: termsOf(word, mentions), meant: meant.flatMap((one) => [one, ...withClasses(stem(one))]) };
+      });
+      const query = terms.flatMap(({ sure, meant }) => [...sure, ...meant]).join(" ");
+      return index.search(query).flatMap(({ id, score }) => {
+        const sample = samples[id as number];
+        const match = sample === undefined ? null : matchOf(sample, terms);
+        return match === null ? [] : [{ ...match, rank: score }];
+      });
+    },
+  };
+}
+
+/** People rarely get the first letter wrong, unless they swap it. */
+const isTypo = (typed: string, word: string): boolean =>
+  word.length > 3 && word.slice(0, 2).includes(typed.charAt(0)) && isOneEditApart(typed, word);
+
+function samplesOf(verbs: Verbs, command: string, declared: Phrases): readonly Sample[] {
+  const parsed = parse(command, verbs);
+  if (isRefusal(parsed)) throw new Error(`phrases are declared for “${command}”: ${parsed.message}`);
+  const { synonyms, samples = [], statements = [] } = declared;
+  const all = [synonyms, ...samples, ...statements].join(" ").replaceAll(/!\S+/g, "");
+  const intent = { ...declared, parsed, stems: new Set(all.match(/[a-z][\w-]*?(?=[|_ ]|$)/g)?.map(stem)) };
+  const sampleOf = (text: string, isStatement: boolean): Sample => {
+    const words = text.trim().split(/\s+/);
+    const groups = words.filter((word) => !word.startsWith("!"));
+    return {
+      intent,
+      isStatement,
+      groups: groups.map((group) => group.split("|").map((choice) => choice.split("_"))),
+      excluded: words.filter((word) => word.startsWith("!")).flatMap((word) => word.slice(1).split("|").map(termOf)),
+    };
+  };
+  return [
+    ...(synonyms === undefined ? [] : [sampleOf(synonyms.trim().replaceAll(/\s+/g, "|"), false)]),
+    ...samples.map((text) => sampleOf(text, false)),
+    ...statements.map((text) => sampleOf(text, true)),
+  ];
+}
+
+export const withClasses = (stemmed: string): readonly string[] => [
+  stemmed,
+  ...[...wordClasses].flatMap(([name, words]) => (words.has(stemmed) ? [name] : [])),
+];
+
+function termsOf(word: Word, mentions: readonly Mention[]): readonly string[] {
+  const mention = mentions.find(({ words }) => words.includes(word));
+  const kinds = mention?.names.map(({ kind }) => kind.toUpperCase()) ?? [];
+  const isObject = mention !== undefined && !kinds.includes("CLUSTER");
+  const named = [...kinds, ...(isObject ? ["NAME"] : [])];
+  if (word.value !== null)
+    return mention === undefined || word.value.kind === "QUOTED" ? [word.value.kind, word.value.text, ...named] : named;
+  if (isAlertName(word)) return ["ALERT", ...withClasses(word.stem)];
+  const isKind = isListable(word);
+  return [word.text, ...withClasses(word.stem), ...(isKind ? ["KIND"] : []), ...named];
+}
+
+/** “the shop namespace” and “no” name no kind to list. */
+export const isListable = ({ text }: Word): boolean => isBuiltInKind(text) && !/^(?:no|namespace|service)$/.test(text);
+
+interface Terms {
+  readonly word: Word;
+  readonly sure: readonly string[];
+  /** If the word is a typo. */
+  readonly meant: readonly string[];
+}
+
+const weights: Readonly<Record<string, number>> = {
+  SHOW: 0.2,
+  NAME: 0.2,
+  MY: 0.4,
+  SEVERAL: 0.3,
+  KIND: 0.6,
+  REQUEST: 1,
+  INCIDENT: 1,
+  FOLLOWUP: 1,
+};
+const isCue = (term: string): boolean => !isCapitals(term) || wordClasses.has(term) || term === "KIND";
+
+function weightOf(term: string): number {
+  if (isCapitals(term)) return weights[term] ?? (wordClasses.has(term) ? 0.7 : 0.4);
+  return fillers.has(stem(term)) ? 0.4 : 1;
+}
+
+function matchOf(
+  { intent, groups, excluded, isStatement }: Sample,
+  terms: readonly Terms[],
+): Omit<Match, "rank"> | null {
+  if (terms.some(({ sure }) => sure.some((term) => excluded.includes(term)))) return null;
+  const used: (Terms & { readonly term: string })[] = [];
+  let weight = isStatement ? -0.3 : 0;
+  for (const group of groups) {
+    const free = (one: Terms | undefined): one is Terms =>
+      one !== undefined && !used.some(({ word }) => word === one.word);
+    const found = group
+      .flatMap((choice) =>
+        terms.flatMap((_, at) => {
+          const run = choice.flatMap((term, offset) => {
+            const one = terms[at + offset];
+            return free(one) && [...one.sure, ...one.meant].includes(termOf(term)) ? [{ ...one, term }] : [];
+          });
+          return run.length === choice.length ? [run] : [];
+        }),
+      )
+      .reduce<typeof used | null>((best, run) => (best === null || quality(run) > quality(best) ? run : best), null);
+    if (found === null) return null;
+    used.push(...found);
+    weight += found.reduce((sum, { term }) => sum + weightOf(term), found.length > 1 ? 0.3 : 0);
+  }
+  const cues = used.filter(({ term }) => isCue(term));
+  return {
+    intent,
+    isStatement,
+    cues: cues.map(({ word }) => word),
+    isInflected: cues.some(isInflected),
+    isMisspelled: used.some(isMisspelled),
+    weight,
+  };
+}
+
+type Used = Terms & { readonly term: string };
+
+const isMisspelled = ({ sure, term }: Used): boolean => !sure.includes(termOf(term));
+
+/** In the plural they ask for a list: “open incidents”. */
+const listed =
+  /^(?:incidents|outages|items|followups|follow-ups|todos|silences|freezes|grants|backups|drills|schedules|restarts|rollbacks)$/;
+
+/** Nouns may be plural in an order, so of the classes only those of verbs count. */
+function isInflected(used: Used): boolean {
+  const { term, word } = used;
+  if (isMisspelled(used)) return false;
+  if (isCapitals(term)) return /^(?:START|STOP|REMOVE)$/.test(term) && /(?:ed|ing|s)$/.test(word.text);
+  const isOtherNumber =
+    word.from > 0 && (term === `${word.text}s` || (word.text === `${term}s` && !listed.test(word.text)));
+  return word.value === null && word.text !== term && !isOtherNumber;
+}
+
+const quality = (run: readonly Used[]): number =>
+  run.length - (run.some(isMisspelled) ? 0.6 : 0) - (run.some(isInflected) ? 0.3 : 0);

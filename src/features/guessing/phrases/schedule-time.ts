@@ -1,0 +1,164 @@
+// Spells a time as people say it in the way that `schedule` takes it. Pure.
+
+import { readTiming } from "../../../core/cron/read-timing.ts";
+import { nextTime } from "../../../core/cron/times.ts";
+import { clockText, weekdayOf } from "../../../core/cron/wall-clock.ts";
+import { isRefusal } from "../../../core/refusal.ts";
+import { dayMs, minuteMs, parseDuration } from "../../../core/time/duration.ts";
+import { readSpokenDuration, readSpokenNumber } from "../../../core/time/spoken.ts";
+import { weekdays } from "../../../core/time/weekdays.ts";
+import { isZone, shownAt } from "../../../core/time/zone.ts";
+
+export interface Here {
+  readonly now: number;
+  readonly zone: string;
+}
+
+export interface ScheduleTime {
+  /** What follows the command in `schedule`. */
+  readonly when: string;
+  /** As the schedule's card will say it. */
+  readonly words: string;
+  readonly firstAt: number;
+  /** The person named the day alone, so the time of day is made up. */
+  readonly isExample: boolean;
+}
+
+/** Two if the hour may be of the morning or of the evening. None if a word is not understood, or the time has passed. */
+export function scheduleTimes(said: string, here: Here): readonly ScheduleTime[] {
+  const { spelled, isExample } = spell(said, here);
+  return spelled
+    .flatMap((when) => timeOf(when, here) ?? [])
+    .map((time) => ({ ...time, isExample }))
+    .toSorted((a, b) => a.firstAt - b.firstAt);
+}
+
+/** Asks the reader of `schedule` itself, so that no offer is refused for its time. */
+export function timeOf(when: string, here: Here): ScheduleTime | undefined {
+  const timing = readTiming(when, here);
+  const firstAt = isRefusal(timing) ? null : nextTime(timing, here.now);
+  return isRefusal(timing) || firstAt === null ? undefined : { when, words: timing.words, firstAt, isExample: false };
+}
+
+const patterns = {
+  zone: /\b(?:in )?(utc|gmt|[a-z]+\/[\w/+-]+)(?![+-]\d)/i,
+  repeated:
+    /\b(?:every|each) (?!other)(\d+ ?[a-z]+|[a-z]+(?:(?:,| and|-| to) ?[a-z]+)*)|\b(daily|nightly|hourly|(?:\w+days|weekends)(?:(?:,| and) \w+)*|[a-z]{3}-[a-z]{3})\b/,
+  day: /\b(?:(?:the )?(day after tomorrow)|(today|toni(?:ght|te)|tomm?orr?ow|tmrw?|tmw)|(\d{4}-\d\d-\d\d)t?|(?:this |coming |(next) )?(mon|tue|wed|thu|fri|sat|sun)(?:[a-z]*day|s|rs?)?\b)/,
+  date: /\b(?:(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]* (\d\d?)(?:st|nd|rd|th)?\b|(?:the )?(\d\d?)(?:st|nd|rd|th)? (?:of )?(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*)/,
+  dayPart: /\b(?:(this) |in the )?(morning|afternoon|evening|night)\b/,
+  clock: /\b(?:(noon|midday|midnight)|(\d\d?)(?:[:.h]?([0-5]\d)|h)?(?: ?o'?clock)?(?: ?([ap])\.?m)?(?![\w:]))/,
+};
+
+const exampleHours: Readonly<Record<string, number>> = { morning: 9, afternoon: 15, evening: 19, night: 22 };
+const none = { spelled: [], isExample: false };
+
+function spell(said: string, here: Here): { readonly spelled: readonly string[]; readonly isExample: boolean } {
+  const delayed = afterDelay(said.toLowerCase(), here);
+  if (delayed !== null) return { spelled: [delayed], isExample: false };
+  const [inZone = "", named] = patterns.zone.exec(said) ?? [];
+  if (named !== undefined && !isZone(named)) return none;
+  const wall = shownAt(here.now, named ?? here.zone);
+  let rest = said
+    .replace(inZone, "")
+    .toLowerCase()
+    .replace(/\b(?:in )?(?:my|local) time\b/, "")
+    .replaceAll(/[a-z]+/g, (word) => `${readSpokenNumber([word])?.value ?? word}`);
+  const take = (pattern: RegExp): readonly (string | undefined)[] => {
+    const [all = "", ...groups] = pattern.exec(rest) ?? [];
+    rest = rest.replace(all, " ");
+    return groups;
+  };
+  const repeated = take(patterns.repeated).find((one) => one !== undefined);
+  const [day, date, [isToday, dayPart], clock] = [
+    take(patterns.day),
+    take(patterns.date),
+    take(patterns.dayPart),
+    take(patterns.clock),
+  ];
+  if (
+    /\w/.test(rest.replaceAll(/\b(?:at|on|for|from|starting|after|around|about|once|only|but|later|sometime)\b/g, ""))
+  )
+    return none;
+  const zone = named === undefined ? "" : ` ${/\//.test(named) ? named : named.toUpperCase()}`;
+  const hasDay = [...day, ...date, isToday].some((one) => one !== undefined);
+  const hasClock = clock.some((one) => one !== undefined);
+  if (repeated !== undefined && /^(?:\d|hour)/.test(repeated))
+    return hasDay || hasClock || dayPart
+      ? none
+      : { spelled: [`every ${repeated.replace("hourly", "hour")}`], isExample: false };
+  const isTonight = /^toni/.test(day[1] ?? "");
+  const part = dayPart ?? (isTonight ? "night" : /^(?:morning|afternoon|evening|night)/.exec(repeated ?? "")?.[0]);
+  if (repeated === undefined ? !hasDay && !hasClock && part === undefined : hasDay) return none;
+  const minutes = hasClock ? minutesOf(clock, part) : [(exampleHours[part ?? ""] ?? 9) * 60];
+  const spelled = minutes.flatMap((minute) => {
+    // “Monday night at 2” and “Monday at midnight” may be on Monday or on Tuesday.
+    if (hasDay && !isTonight && (clock[0] === "midnight" || (part === "night" && minute < 12 * 60))) return [];
+    const days = repeated
+      ?.replace(/^(?:day|morning|afternoon|evening|night(?:ly)?)$/, "daily")
+      .replace(/^week(?:day|end)$/, "$&s");
+    const on = days ?? (isToday ? "today" : dayOf({ day, date }, wall, minute));
+    return on === null ? [] : [`${on} at ${clockText(minute * minuteMs)}${zone}`];
+  });
+  return { spelled, isExample: !hasClock };
+}
+
+function minutesOf(
+  [word, hours = "", minutes, half]: readonly (string | undefined)[],
+  part?: string,
+): readonly number[] {
+  if (word !== undefined) return [word === "midnight" ? 0 : 12 * 60];
+  const hour = Number(hours);
+  const at = (one: number): number => one * 60 + Number(minutes ?? 0);
+  if (hour > 23 || (half !== undefined && hour > 12)) return [];
+  if (half !== undefined) return [at((hour % 12) + (half === "p" ? 12 : 0))];
+  if (hour > 12 || hours.startsWith("0")) return [at(hour)];
+  if (part === "morning") return [at(hour)];
+  if (part === "night") return [at(hour === 12 ? 0 : hour < 6 ? hour : hour + 12)];
+  if (part !== undefined) return [at((hour % 12) + 12)];
+  return hour === 12 || (minutes !== undefined && hours.length === 2) ? [at(hour)] : [at(hour), at(hour + 12)];
+}
+
+const dateText = (wall: number): string => new Date(wall).toISOString().slice(0, 10);
+
+type Groups = readonly (string | undefined)[];
+
+/** Without a day, the next one on which clocks show that minute. */
+function dayOf(
+  { day, date }: { readonly day: Groups; readonly date: Groups },
+  wall: number,
+  minute: number,
+): string | null {
+  const [isAfterTomorrow, word, exact, isNext, weekday] = day;
+  const today = Math.floor(wall / dayMs) * dayMs;
+  const isAhead = today + minute * minuteMs > wall;
+  const [month, number] = [date[0] ?? date[3], date[1] ?? date[2]];
+  if (month !== undefined && number !== undefined) {
+    const inYear = `-${String("janfebmaraprmayjunjulaugsepoctnovdec".indexOf(month) / 3 + 1).padStart(2, "0")}-${number.padStart(2, "0")}`;
+    const year = new Date(today).getUTCFullYear();
+    const text = `${`${year}${inYear}` < dateText(today) ? year + 1 : year}${inYear}`;
+    const isOtherDay = weekday !== undefined && weekdays[weekdayOf(Date.parse(text))] !== weekday;
+    return isOtherDay || word !== undefined || exact !== undefined ? null : text;
+  }
+  if (exact !== undefined) return exact;
+  if (isAfterTomorrow !== undefined) return dateText(today + 2 * dayMs);
+  if (word !== undefined) return word === "today" ? word : word.startsWith("toni") ? "tonight" : "tomorrow";
+  if (weekday === undefined) return isAhead ? "today" : "tomorrow";
+  const ahead = (weekdays.indexOf(weekday) - weekdayOf(wall) + 7) % 7;
+  return dateText(today + (ahead === 0 && (isNext !== undefined || !isAhead) ? 7 : ahead) * dayMs);
+}
+
+/** “in 10 minutes”, rounded up to a whole minute. Whole days name no time of day, and keep the present one. */
+function afterDelay(said: string, { now, zone }: Here): string | null {
+  const [, ahead, behind] =
+    /^(?:(?:in|after|wait(?: for)?) (?:about |like )?(.+)|(.+) (?:from now|later))$/.exec(said) ?? [];
+  const words = (ahead ?? behind ?? "").split(" ");
+  const spoken = readSpokenDuration(words);
+  const ms = spoken?.length === words.length ? parseDuration(spoken.value) : null;
+  if (ms === null || ms > 365 * dayMs) return null;
+  const at = Math.ceil((now + ms) / minuteMs) * minuteMs;
+  // While clocks are set back, a local time comes twice.
+  const isPlain = shownAt(at, zone) - at === shownAt(at - 120 * minuteMs, zone) - (at - 120 * minuteMs);
+  const wall = isPlain ? shownAt(at, zone) : at;
+  return `${dateText(wall)} at ${clockText(wall)}${isPlain ? "" : " UTC"}`;
+}

@@ -1,0 +1,145 @@
+// Cuts a sentence at its commas and conjunctions, and finds the target and the values of each piece.
+
+import type { Timed } from "../../../dispatch/parse/times.ts";
+import { isEnvironment, type Mention } from "./mentions.ts";
+import { withClasses } from "./samples.ts";
+import type { Word } from "./sentence.ts";
+import { reportMarkers } from "./vocabulary.ts";
+
+export interface Segment {
+  readonly words: readonly Word[];
+  /** The conjunction before it, or "," for any punctuation. "" for the first. */
+  readonly joiner: string;
+  /** Where it begins, with its conjunction. */
+  readonly from: number;
+  /** Empty if it names none. */
+  readonly target: readonly Word[];
+  /** The target is a namespace or a cluster. */
+  readonly isPlace: boolean;
+  readonly values: readonly Word[];
+  /** It has no verb of its own, and goes on with the one before: “and search to 1”. */
+  readonly isItem: boolean;
+}
+
+export interface Scanned {
+  readonly text: string;
+  readonly words: readonly Word[];
+  readonly mentions: readonly Mention[];
+  readonly times: readonly Timed[];
+  readonly isKnownWord: (word: Word) => boolean;
+}
+
+const conjunction = /^(?:and|or|then|also|plus|but)$/;
+
+export function segmentsOf(scanned: Scanned): readonly Segment[] {
+  const pieces: { joiner: string; words: Word[] }[] = [];
+  let joiner = "";
+  for (const [at, word] of scanned.words.entries()) {
+    const before = scanned.words[at - 1];
+    const isKept = scanned.times.some(({ from, to }) => word.from > from && word.from < to);
+    // “cart: 6” is one item.
+    const isNewClause = before !== undefined && before.clause !== word.clause && before.mark !== ":";
+    if (!isKept && conjunction.test(word.text))
+      joiner = joiner === "," || word.text === "then" ? word.text : joiner || word.text;
+    else if (joiner !== "" || before === undefined || (isNewClause && !isKept)) {
+      pieces.push({ joiner: pieces.length === 0 ? "" : joiner || ",", words: [word] });
+      joiner = "";
+    } else pieces.at(-1)?.words.push(word);
+  }
+  const segments = pieces.flatMap((piece) =>
+    atEachTarget(piece.words, scanned).map((words, at) => segmentOf(words, at === 0 ? piece.joiner : "and", scanned)),
+  );
+  return segments.map((one, at) => ({
+    ...one,
+    isItem: at > 0 && (one.isItem || endsList(one, segments[at - 1], scanned)),
+  }));
+}
+
+/** In “why are cart and payments slow”, what follows the last name is said of both. */
+const endsList = ({ words, target, joiner }: Segment, before: Segment | undefined, { isKnownWord }: Scanned): boolean =>
+  /^(?:and|or)$/.test(joiner) &&
+  words[0] === target[0] &&
+  // A name that is also a verb begins a new order in “and search for errors”.
+  (!target.every(isKnownWord) || words.slice(target.length).every(describes)) &&
+  before?.words.at(-1) === before?.target.at(-1) &&
+  !words.some(({ text }) => reportMarkers.has(text) || /^(?:needs?|should|can)$/.test(text));
+
+const describes = ({ stem, text }: Word): boolean =>
+  /^(?:back|logs?|status|not)$/.test(text) || withClasses(stem).some((name) => name === "BROKEN" || name === "WELL");
+
+const isFlag = (word: Word | undefined, { text }: Scanned): boolean =>
+  word !== undefined && /^--?[a-z]/i.test(text.slice(word.from));
+
+/** A flag, its value, or a word of “until payments is back”. */
+function isAside(word: Word, scanned: Scanned): boolean {
+  const before = scanned.words[scanned.words.indexOf(word) - 1];
+  const isValue = isFlag(before, scanned) && !/^(?:force|now|full|previous|p|f|yaml)$/.test(before?.text ?? "");
+  return isFlag(word, scanned) || isValue || scanned.times.some(({ from, to }) => word.from >= from && word.from < to);
+}
+
+const isPlace = (mention: Mention): boolean =>
+  mention.names.length === 0
+    ? isEnvironment(mention)
+    : mention.names.every(({ kind }) => kind === "namespace" || kind === "cluster");
+
+const namesIn = (words: readonly Word[], scanned: Scanned): readonly Mention[] =>
+  scanned.mentions.filter(
+    ({ words: [word], isExcluded }) => word && words.includes(word) && !isExcluded && !isAside(word, scanned),
+  );
+
+/** “cart 3 payments 5” has no conjunction. */
+function atEachTarget(words: readonly Word[], scanned: Scanned): readonly (readonly Word[])[] {
+  const targets = namesIn(words, scanned).filter(
+    (one) =>
+      !isPlace(one) &&
+      (one.names.length > 0 || one.literal.includes("/")) &&
+      (!one.isAlsoWord || one.words[0] !== words[0] || words[1]?.value),
+  );
+  const cuts = targets.slice(1).flatMap((target, at) => {
+    const from = words.findIndex(({ from }) => from === targets[at]?.words.at(-1)?.from) + 1;
+    const to = words.findIndex(({ from }) => from === target.words[0]?.from);
+    const between = words.slice(from, to);
+    const isValueFirst = words
+      .slice(
+        0,
+        words.findIndex(({ from }) => from === targets[0]?.words[0]?.from),
+      )
+      .some(isValue);
+    const last = between.findLast((word) => !withClasses(word.stem).includes("POD"));
+    if (isValueFirst) return between.some(isValue) ? [from] : between.length === 0 ? [to] : [];
+    return last === undefined ? (between.length === 0 ? [to] : []) : isValue(last) ? [to] : [];
+  });
+  return [0, ...cuts].map((from, at) => words.slice(from, cuts[at]));
+}
+
+const isValue = ({ value }: Word): boolean => value !== null && !/^(?:PERSON|SINCE|REQUEST)$/.test(value.kind);
+
+/** All that an item of a list has besides its target and its values. */
+const smallWords: ReadonlySet<string> = new Set(
+  `the a an our my to too at in on of for from by with up down out back off only just maybe please thanks now asap again
+  immediately first last next as well both each more less fewer extra respectively revision version tag image worker workers
+  pod pods replica replicas instance instances node cronjob job deployment statefulset service app namespace ns cluster
+  same one other`.split(/\s+/),
+);
+
+const isSmall = ({ text }: Word): boolean => smallWords.has(text);
+
+function segmentOf(words: readonly Word[], joiner: string, scanned: Scanned): Segment {
+  const names = namesIn(words, scanned);
+  const named = names.flatMap((one) => one.words);
+  const others = words.filter(
+    (word) => !named.includes(word) && !isAside(word, scanned) && !word.value && !isSmall(word),
+  );
+  const objects = names.filter((one) => !isPlace(one));
+  const mention = objects.find(({ isAlsoWord, names }) => !isAlsoWord && names.length > 0) ?? objects.at(-1);
+  // A name that the bot does not know still has its own number.
+  const unknown = others.length === 1 && !others.some(scanned.isKnownWord) && !mention ? others : [];
+  const ids = words.filter(({ value }) => /^(?:REQUEST|FOLLOWUP)$/.test(value?.kind ?? ""));
+  const object = mention?.words ?? (ids.length > 0 ? ids.slice(0, 1) : unknown);
+  const target = object.length > 0 ? object : (names.at(-1)?.words ?? []);
+  const values = words.filter((word) => isValue(word) && !named.includes(word) && !ids.includes(word));
+  const isItem = others.length === unknown.length && target.length + values.length > 0;
+  const lead = scanned.words[scanned.words.findIndex(({ from }) => from === words[0]?.from) - 1];
+  const from = (lead !== undefined && conjunction.test(lead.text) ? lead : words[0])?.from ?? 0;
+  return { words, joiner, from, target, isPlace: object.length === 0 && target.length > 0, values, isItem };
+}

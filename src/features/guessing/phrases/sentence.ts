@@ -1,0 +1,144 @@
+// Splits a phrase into words and clauses, and sets its flags and its reason aside.
+
+import { stem } from "../../../core/text/stem.ts";
+import { findTimes, type Timed } from "../../../dispatch/parse/times.ts";
+import { readValue, type Value } from "./values.ts";
+import { endings, expansions } from "./vocabulary.ts";
+
+export interface Word {
+  /** As typed, without punctuation. */
+  readonly typed: string;
+  /** In lower case, with contractions written out. "" for a value. */
+  readonly text: string;
+  readonly stem: string;
+  readonly value: Value | null;
+  readonly clause: number;
+  /** Where it begins and ends in the phrase. */
+  readonly from: number;
+  readonly to: number;
+  /** The punctuation after it. */
+  readonly mark: string;
+}
+
+export interface Sentence {
+  /** Without its flags. */
+  readonly text: string;
+  readonly words: readonly Word[];
+  readonly times: readonly Timed[];
+  readonly flags: string;
+  readonly reason: string | null;
+}
+
+/** As Prometheus's rules are named: `DiskFilling`. */
+export const isAlertName = ({ typed }: Word): boolean =>
+  /^[A-Z]\w*$/.test(typed) &&
+  /[a-z][A-Z]/.test(typed) &&
+  !/^(?:CrashLoop|ImagePull|CronJob|ConfigMap|StatefulSet|GitHub|ArgoCD|GitOps|DataOS|PagerDuty)/.test(typed);
+
+const tokenPattern = /(?<!\S)(["'`])(.+?)\1(?![\p{L}\p{N}])|\S+/gu;
+const punctuated = /^(?:(?![+\-−×]\d)[^\p{L}\p{N}@#])*(.*?)([^\p{L}\p{N}%/]*)$/su;
+
+/** A new clause begins at these words, also without a comma. */
+const clauseStart = new RegExp(
+  [
+    "^(?:but|so|then|before|as|since|cause|cuz|coz|bc|while|if|unless|otherwise|thanks)\\b",
+    "^(?:it|they|that|which|where it|we|i|there) (?:is|are|was|were|am|has|have|keeps?|looks?|seems?|failed|died|broke)\\b",
+    "^(?:instead of|rather than|in case|and (?:roll|rollback|revert|restart|scale|drain|cordon|rerun|sync|open|declare|freeze|show))\\b",
+    "^(?:can|could) (?:you|we|someone)\\b",
+    "^and (?:needs|please|i)\\b|^(?:would|will) you$",
+    "^(?:due to|and (?:then|it|see|tell|let|i|we))\\b",
+    "^to (?:clear|fix|pick|free|flush|see|load|reload|handle|cope|save|recover|unblock|debug|investigate|test)\\b",
+  ].join("|"),
+);
+
+const dryRun =
+  /\b(?:(?:just |only )?(?:as |do |in |with )?(?:an? )?(?:dry[- ]?run|test run|trial run|simulation)(?: of| mode| only| first)?|simulate|pretend to|^preview(?! (?:the |a |my )?(?:manifest|yaml)))\b/i;
+
+export function readSentence(phrase: string): Sentence {
+  const [, before = "", after] = /^(.*?)(?:\bbecause\b(.*))?$/is.exec(phrase) ?? [];
+  const flagAt = /(?<!\S)--?[a-z]/i.exec(before.replaceAll(/"[^"]*"/g, (quoted) => "_".repeat(quoted.length)))?.index;
+  const said = before.slice(0, flagAt);
+  const words = said.replace(dryRun, (found) => " ".repeat(found.length));
+  const flags = before.slice(said.length).trim();
+  return {
+    text: flagAt === undefined ? phrase : said,
+    words: readWords(words),
+    times: findTimes(words),
+    flags: words === said ? flags : `${flags} --dry-run`.trim(),
+    reason: after?.trim() || null,
+  };
+}
+
+/** Without the words or the flag that ask for a dry run. */
+export function splitDryRun(text: string): { readonly rest: string; readonly isDryRun: boolean } {
+  const rest = text.replace(/(?<!\S)--dry-run(?!\S)/i, "").replace(dryRun, "");
+  return { rest, isDryRun: rest !== text };
+}
+
+export function readWords(text: string): readonly Word[] {
+  const times = findTimes(text).filter(({ kind }) => kind === "time" || kind === "other");
+  // The 5 of “at 5” and “on May 5” counts nothing.
+  const asTime = (word: Word): Word =>
+    word.value?.kind === "NUMBER" && times.some(({ from, to }) => word.from >= from && word.from < to)
+      ? { ...word, value: { kind: "TIME", text: word.value.text } }
+      : word;
+  return inClauses(withValues([...text.matchAll(tokenPattern)].flatMap(wordsOf)).map(asTime));
+}
+
+function wordsOf({ 0: token, 2: quoted, index: from, input }: RegExpExecArray): readonly Word[] {
+  const word = { text: "", stem: "", value: null, clause: 0, from, to: from + token.length, mark: "" };
+  if (quoted !== undefined && !token.startsWith("`"))
+    return [{ ...word, typed: quoted, value: { kind: "QUOTED", text: quoted } }];
+  const [, typed = "", mark = ""] = punctuated.exec(/^:[\w+-]+:$/.test(token) ? "" : token) ?? [];
+  const lower = typed.toLowerCase();
+  // People leave out the apostrophe of “it's”.
+  const isItIs =
+    lower === "its" &&
+    /^ (?:not|been|still|so|just|all|a|\w+ing|stuck|broken|down|dead|slow|hung|bad|fine)\b/i.test(input.slice(word.to));
+  const written =
+    (isItIs ? "it is" : expansions.get(lower)) ??
+    endings.reduce((text, [ending, long]) => text.replace(ending, long), lower);
+  const parts = written.split(" ");
+  return parts.map((text, at) => ({
+    ...word,
+    typed: written === lower ? typed : text,
+    text,
+    stem: stem(text),
+    mark: at < parts.length - 1 ? "" : typed === "" ? token : mark,
+  }));
+}
+
+function withValues(words: readonly Word[]): readonly Word[] {
+  const joined: Word[] = [];
+  for (let at = 0; at < words.length; at += 1) {
+    const word = words[at];
+    if (word === undefined) break;
+    const end = words.findIndex(({ mark }, index) => index >= at && mark !== "");
+    const next = words.slice(at, end === -1 ? undefined : end + 1).map(({ typed }) => typed);
+    const found = word.value === null && !isPronoun(words, at) ? readValue(next) : null;
+    at += (found?.length ?? 1) - 1;
+    const { to, mark } = words[at] ?? word;
+    joined.push(found === null ? word : { ...word, text: "", stem: "", value: found.value, to, mark });
+  }
+  return joined;
+}
+
+/** As in “the previous one”. */
+const isPronoun = (words: readonly Word[], at: number): boolean =>
+  words[at]?.text === "one" &&
+  !/^(?:hour|minute|day|week)$/.test(words[at + 1]?.text ?? "") &&
+  /^(?:the|that|this|which|last|previous|old|new|good|no|any)$/.test(words[at - 1]?.text ?? "");
+
+function inClauses(words: readonly Word[]): readonly Word[] {
+  let clause = 0;
+  return words.flatMap((word, at) => {
+    const ahead = words.slice(at, at + 3).map(({ text }) => text);
+    const isRelative = /^(?:it|that|there|i|we|they)$/.test(word.text) && isAuxiliary(words[at - 1]);
+    if (at > 0 && (/[,.;:!?–—-]/.test(words[at - 1]?.mark ?? "") || (!isRelative && clauseStart.test(ahead.join(" ")))))
+      clause += 1;
+    return word.typed === "" ? [] : [{ ...word, clause }];
+  });
+}
+
+const isAuxiliary = (word: Word | undefined): boolean =>
+  /^(?:do|does|did|can|could|should|may|where|what|why|how|if|whether)$/.test(word?.text ?? "");

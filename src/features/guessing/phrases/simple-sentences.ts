@@ -1,0 +1,127 @@
+// Rewrites a sentence with several targets or verbs as simple ones, and reads each.
+
+import { verbWord } from "../../../core/verbs/verb-aliases.ts";
+import { hasValidArgs } from "../../../dispatch/parse/positional-args.ts";
+import { type Item, itemsOf } from "./lists.ts";
+import { isEnvironment } from "./mentions.ts";
+import { type Command, isChange, readPart } from "./read-part.ts";
+import type { Scanned, Segment } from "./segments.ts";
+import type { Word } from "./sentence.ts";
+import type { Known } from "./understand.ts";
+
+export interface Simple {
+  readonly item: Item;
+  /** As it was read. */
+  readonly text: string;
+  /** null for a remark, and for what was not understood. */
+  readonly command: Command | null;
+}
+
+/** As they were typed, without the commas between them. */
+export const textOf = (words: readonly Word[], { text }: Pick<Scanned, "text">): string =>
+  words
+    .filter((word, at) => word.from !== words[at - 1]?.from && word.text !== "respectively")
+    .map(({ from, to }) => text.slice(from, to).replace(/[,;:.!?]+$/, ""))
+    .join(" ");
+
+/** One list for each verb. null if it is not clear whose each value is. */
+export function simpleSentences(segments: readonly Segment[], scanned: Scanned, known: Known): Simple[][] | null {
+  const starts = segments.flatMap(({ isItem }, at) => (isItem ? [] : [at]));
+  const lists = starts.map((from, at) => itemsOf(segments.slice(from, starts[at + 1])));
+  if (!lists.every((items) => items !== null)) return null;
+  const read: Simple[][] = [];
+  for (const [at, items] of lists.entries()) {
+    // A polite question that has asked for one change asks for the others too.
+    const isOrder = read.flat().some(({ command }) => isChange(command));
+    const isAsked =
+      /\?\s*$/.test(scanned.text) && !isOrder && starts.slice(at + 1).every((next) => segments[next]?.joiner !== ",");
+    const neighbour = [...lists.slice(0, at).toReversed(), lists[at + 1] ?? []].find((some) => some.some(hasTarget));
+    const reader = { scanned, known, mark: isAsked ? "?" : "" };
+    read.push(withTargetsOf(items, neighbour ?? [], reader) ?? readItems(items, reader));
+  }
+  return read;
+}
+
+const hasTarget = ({ target }: Item): boolean => target.length > 0;
+
+interface Reader {
+  readonly scanned: Scanned;
+  readonly known: Known;
+  readonly mark: string;
+}
+
+function readItems(items: readonly Item[], reader: Reader): Simple[] {
+  const read: Simple[] = [];
+  for (const item of items) {
+    const own = [...item.before, ...item.target, ...item.after];
+    const [first] = read;
+    const simple = readWords(item, [...item.head, ...own], reader);
+    const wanted = first?.command?.parsed.action;
+    if (first === undefined || wanted === undefined || simple.command?.parsed.action === wanted) {
+      read.push(simple);
+      continue;
+    }
+    // The verb stood after the first name: “roll a back to 40 and b to 12”, “a logs and b”.
+    const start = first.item.after.findIndex(
+      ({ value, text }) => value !== null || /^(?:to|for|from|by|in|on)$/.test(text),
+    );
+    const rest = start === -1 ? first.item.after : first.item.after.slice(0, start);
+    const tries = [
+      readWords(item, [...item.head, ...item.before, ...item.target, ...rest, ...item.after], reader),
+      readWords(item, own, reader, verbWord(wanted.name)),
+      // A name that is also a verb is a name in a list.
+      readWords(item, [...item.head, ...own], {
+        ...reader,
+        known: { ...reader.known, isOffered: (verb) => verb === wanted.name },
+      }),
+    ];
+    const same = tries.find(({ command }) => command?.parsed.action === wanted && command.leftOut.length === 0);
+    const isAlike = isChange(simple.command) === isChange(first.command);
+    read.push(
+      isAlike && isChange(simple.command) ? simple : (same ?? (isAlike ? simple : { ...simple, command: null })),
+    );
+  }
+  return read;
+}
+
+/** “cordon and drain node-1”, “roll back cart, then scale it to 3”. null if the verb needs no other's target. */
+function withTargetsOf(
+  [item, ...others]: readonly Item[],
+  neighbours: readonly Item[],
+  reader: Reader,
+): Simple[] | null {
+  if (item === undefined || others.length > 0 || hasTarget(item) || neighbours.length === 0) return null;
+  const words = [...item.head, ...item.after];
+  const { parsed: alone, leftOut = [] } = readWords(item, words, reader).command ?? {};
+  if (Object.values(alone?.action.params ?? {}).some(({ isProse }) => isProse)) return null;
+  const pronoun = words.findIndex(({ text }) => /^(?:it|its|them|their|both)$/.test(text));
+  const at =
+    pronoun === -1 ? item.head.length - (/^(?:to|for|by)$/.test(item.head.at(-1)?.text ?? "") ? 1 : 0) : pronoun;
+  const read = neighbours.filter(hasTarget).map(({ target }) => {
+    const said = words.toSpliced(at, pronoun === -1 ? 0 : 1, ...target);
+    return readWords({ ...item, target }, said, reader);
+  });
+  const lacksTarget = alone === undefined || !hasValidArgs(alone.action, alone.typed);
+  // “cpu and memory of cart”
+  const isShort = alone?.action.kind === "read" && words.length <= 2;
+  const isMeant = ({ command }: Simple): boolean =>
+    command?.leftOut.every((said) => leftOut.includes(said)) === true &&
+    (alone === undefined
+      ? isChange(command)
+      : command.parsed.action === alone.action || (isShort && !isChange(command)));
+  return (pronoun !== -1 || lacksTarget || isShort) && read.every(isMeant) ? read : null;
+}
+
+function readWords(item: Item, words: readonly Word[], { scanned, known, mark }: Reader, verb = ""): Simple {
+  // The one cluster that a sentence names is that of all its commands: none may run in another by default.
+  const clusters = scanned.mentions.filter(
+    (one) => !one.isExcluded && (isEnvironment(one) || one.names.some(({ kind }) => kind === "cluster")),
+  );
+  const [only] = new Set(clusters.map(({ literal }) => literal)).size === 1 ? clusters : [];
+  const lacksIt =
+    only !== undefined && hasTarget(item) && !clusters.some((one) => one.words.some((word) => words.includes(word)));
+  const said = `${verb} ${textOf(words, scanned)}`.trim();
+  const text = lacksIt ? said.replace(/(?= --?[a-z])|$/i, ` in ${only.literal}`) : said;
+  const command = readPart(text + mark, known);
+  return { item, text, command };
+}

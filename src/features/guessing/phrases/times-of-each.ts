@@ -1,0 +1,104 @@
+// Says which of a sentence's times and conditions belong to which of its commands.
+
+import type { Timed } from "../../../dispatch/parse/times.ts";
+import { hourOf } from "./ranges.ts";
+import { withClasses } from "./samples.ts";
+import type { Segment } from "./segments.ts";
+import type { Simple } from "./simple-sentences.ts";
+import { reportMarkers } from "./vocabulary.ts";
+
+/**
+ * A condition holds for all of them. A command without a time of its own has that of the one before it, or else of the
+ * next, unless it says “now” or the next follows “then”: nothing that was meant for later is offered for now.
+ */
+export function timesOfEach(
+  waits: readonly Timed[],
+  segments: readonly Segment[],
+  asked: readonly Simple[],
+): (simple: Simple) => readonly Timed[] {
+  const conditions = waits.filter(({ kind }) => kind !== "time");
+  const ordered = segments.filter((segment) => asked.some(({ item }) => item.segment === segment));
+  const placed = waits.flatMap((time) => (time.kind === "time" ? { time, at: ownerOf(time, segments, ordered) } : []));
+  const stepOf = (at: number): number =>
+    segments.filter(({ joiner, from }) => joiner === "then" && from <= (ordered[at]?.from ?? 0)).length;
+  const own = ordered.map((_, at) => {
+    const times = placed.filter((one) => one.at === at).map(({ time }) => time);
+    const isAfterTimed = placed.some((one) => one.at !== -1 && stepOf(one.at) < stepOf(at));
+    const followsOther = ({ text }: Timed): boolean =>
+      (at > 0 && delay.test(text)) ||
+      (stepOf(at) > 0 && /^after /i.test(text)) ||
+      (isAfterTimed && /^in \S+ /i.test(text));
+    // It counts from another change, and nobody knows when that is approved.
+    return times.map((time): Timed => (followsOther(time) ? { ...time, kind: "condition" } : time));
+  });
+  return ({ item }) => {
+    const at = ordered.indexOf(item.segment);
+    const before = own.slice(0, at).toReversed();
+    const after = own.filter((some, next) => next > at && stepOf(next) === stepOf(at) && some[0]?.kind === "time");
+    const mine = own[at] ?? [];
+    // “a at 18:00 and b at 19:00 on Friday”, but not “a at 18:00 and b at 9:00 tomorrow”.
+    const trailing = after.filter((times) => startHour(times) >= startHour(mine));
+    if (mine.length > 0) return [...conditions, ...withDayOf([...before, ...trailing], mine)];
+    if (item.segment.words.some(({ text }) => /^(?:now|immediately|asap)$/.test(text))) return conditions;
+    const [earlier, later] = [before.find((some) => some.length > 0), after[0]];
+    const isListed = item.segment.words.at(-1) === item.segment.target.at(-1) && ordered[at + 1]?.isItem === true;
+    return [...conditions, ...((isListed || item.sharedWith ? (later ?? earlier) : (earlier ?? later)) ?? [])];
+  };
+}
+
+const delay = /^wait |\b(?:s|secs?|seconds?|m|mins?|minutes?|h|hrs?|hours?|days?|weeks?|half|\d+[smhd]) later\b/i;
+
+/** The index in `ordered` of the command whose time it is, or -1. */
+function ownerOf(time: Timed, segments: readonly Segment[], ordered: readonly Segment[]): number {
+  const segment = segments.findLast(({ from }) => from < time.from) ?? segments[0];
+  if (segment === undefined) return -1;
+  const last = segment.words.at(-1);
+  const isBehind = (last?.to ?? 0) <= time.from;
+  const isOwnClause = isBehind && /[,;.]/.test(last?.mark ?? "");
+  const next = ordered.findIndex(({ from }) => from > time.from);
+  // “restart a, wait 10 minutes, then restart b”
+  if (next !== -1 && ((isBehind && /^wait /i.test(time.text)) || (isOwnClause && delay.test(time.text)))) return next;
+  if (ordered.includes(segment)) return ordered.indexOf(segment);
+  const verb = segments.findLast(({ from, isItem }) => from <= segment.from && !isItem) ?? segment;
+  const isCount = /^at \w+$/i.test(time.text) && !/\d[ap]m|noon|night/i.test(time.text) && time.from > segment.from;
+  if (!isOwnClause && (reports(segment) || (isCount && keeps(verb)))) return -1;
+  const owner = ordered.findLastIndex(({ from }) => from < segment.from);
+  return Math.max(owner, 0);
+}
+
+/** In “leave cart at 3”, the number counts pods. */
+const keeps = ({ words }: Segment): boolean =>
+  words.some(({ text }) => /^(?:leav(?:e|ing)|keep(?:ing)?|hold|(?:stay|remain|sit)s?|is|are)$/.test(text));
+
+/** In “it crashed at 22:00, roll it back”, the time is that of the crash. */
+const reports = ({ words }: Segment): boolean =>
+  words.some(
+    ({ text, stem }) =>
+      (reportMarkers.has(text) && !/^(?:is|would|will|works)$/.test(text)) ||
+      /ed$/.test(text) ||
+      withClasses(stem).includes("BROKEN"),
+  );
+
+const clockAlone = /^(?:at |around |from )?\d[\d:.]*(?: ?[ap]m)?$/i;
+
+/** NaN unless they begin with a time of day. */
+function startHour([time]: readonly Timed[]): number {
+  const [, clock] = /^(?:at |from |around )?(\d\d?(?![\d-]).*)/i.exec(time?.text ?? "") ?? [];
+  return clock === undefined ? Number.NaN : hourOf(clock);
+}
+
+const dayIn = (times: readonly Timed[]): string =>
+  times
+    .map(({ text }) =>
+      text.replace(/\b(?:at |around |from )\d[\d:.]*(?: ?[ap]m)?|\b\d\d?(?::\d\d| ?[ap]m)\w*/i, "").trim(),
+    )
+    .join(" ")
+    .trim();
+
+/** “a tomorrow at 9:00 and b at 10:00”. `others` come in the order in which they are preferred. */
+function withDayOf(others: readonly (readonly Timed[])[], mine: readonly Timed[]): readonly Timed[] {
+  const day = others.map(dayIn).find((one) => one !== "" && !/^in /i.test(one) && !delay.test(one));
+  const [time, ...more] = mine;
+  const isShort = time !== undefined && more.length === 0 && clockAlone.test(time.text) && day !== undefined;
+  return isShort ? [{ ...time, text: `${day} ${time.text}` }] : mine;
+}

@@ -1,0 +1,128 @@
+// Finds the commands that a phrase in ordinary English stands for. Pure: the names come from the caller.
+
+import type { Verbs } from "../../../dispatch/parse/parsed.ts";
+import type { KnownName } from "../names/name.ts";
+import type { Phrase } from "./candidate.ts";
+import { findMentions, isExcepted } from "./mentions.ts";
+import { withPeople } from "./people.ts";
+import { minScore, type Reading, readingsOf } from "./reading.ts";
+import { indexSamples, type SampleIndex } from "./samples.ts";
+import { readSentence, type Word } from "./sentence.ts";
+
+export interface Understood {
+  /** The likeliest first. Empty if nothing fits. */
+  readonly commands: readonly string[];
+  /** For each command, what the phrase says and the command does not. */
+  readonly leftOut: readonly (readonly string[])[];
+  readonly isSure: boolean;
+  /** The first command is no read. */
+  readonly isChange: boolean;
+  /** The phrase is an order or a question, and no remark. */
+  readonly isAsked: boolean;
+  /** The first command explains every word. */
+  readonly isExplained: boolean;
+  /** The words for which it was chosen, other than names and values. */
+  readonly cues: readonly string[];
+  /** A change that the phrase would be without its typo. It is named, and never offered. */
+  readonly ifTypo: string | null;
+}
+
+/** Longer text is no phrase but a paste. */
+export const maxPhraseLength = 400;
+
+/** A command that scores this much less than the best is not offered. */
+const maxBehind = 0.5;
+/** A command that scores this much more than the next one is taken to be meant. */
+const clearLead = 0.15;
+
+/** It asks for no read either. */
+const forbids =
+  /^\W*(?:(?:please|pls|ok|no),? )?(?:do not|don'?t|never|no need|let'?s not|hold off)\b(?! (?:know|understand|see|get|think))/i;
+
+const indexes = new WeakMap<Verbs, SampleIndex>();
+
+function indexOf(verbs: Verbs): SampleIndex {
+  const index = indexes.get(verbs) ?? indexSamples(verbs);
+  indexes.set(verbs, index);
+  return index;
+}
+
+export interface Known {
+  readonly verbs: Verbs;
+  readonly names: readonly KnownName[];
+  readonly imagesOf: (name: KnownName) => readonly string[];
+  /** False for a verb whose outside system is not configured. */
+  readonly isOffered: (verb: string) => boolean;
+}
+
+export function understand(text: string, known: Known): Understood {
+  // A quotation is somebody else's words.
+  if (text.startsWith(">")) return nothing;
+  const readings = readingsFor(text, known);
+  const [best, next] = readings;
+  if (best === undefined) return nothing;
+  if (isTypoOfChange(best)) return { ...nothing, ifTypo: best.isWhole && best.isComplete ? best.command : null };
+  const close = readings.filter((one) => !isTypoOfChange(one) && best.score - one.score <= maxBehind);
+  // Of two reads that fit as well, either answers the question.
+  const isClear =
+    next === undefined ||
+    best.score - next.score >= clearLead ||
+    (best.isRead && next.isRead && verbOf(best) !== verbOf(next));
+  return {
+    commands: close.map(({ command }) => command),
+    leftOut: close.map(({ leftOut }) => leftOut),
+    isChange: !best.isRead,
+    isAsked: best.isAsked,
+    isSure: isClear && (best.isWhole || !best.isRead),
+    isExplained: best.isExplained,
+    cues: best.cues,
+    ifTypo: null,
+  };
+}
+
+export const nothing: Understood = {
+  commands: [],
+  leftOut: [],
+  isChange: false,
+  isAsked: false,
+  isSure: false,
+  isExplained: false,
+  cues: [],
+  ifTypo: null,
+};
+
+/** Finds the people and the names among the words. */
+export function scan(
+  said: readonly Word[],
+  { verbs, names }: Known,
+): Pick<Phrase, "words" | "mentions" | "isKnownWord"> {
+  const { isKnownWord } = indexOf(verbs);
+  const mentions = findMentions(said, names, isKnownWord);
+  const words = withPeople(said, { mentions, isKnownWord });
+  const isSame = words.every((word, at) => word === said[at]);
+  return { words, mentions: isSame ? mentions : findMentions(words, names, isKnownWord), isKnownWord };
+}
+
+/** The best first, and each command once. */
+function readingsFor(text: string, known: Known): readonly Reading[] {
+  const { verbs, imagesOf, isOffered } = known;
+  const sentence = readSentence(text);
+  const phrase = { ...sentence, ...scan(sentence.words, known), verbs, imagesOf };
+  const meant = phrase.mentions.filter(({ isExcluded }) => !isExcluded);
+  const all = indexOf(verbs)
+    .find(
+      phrase.words.filter((word) => !isExcepted(word, phrase.words)),
+      meant,
+    )
+    .filter(({ intent }) => isOffered(intent.parsed.action.name))
+    .flatMap((match) => readingsOf(match, phrase))
+    .filter(
+      ({ score, isRead }) =>
+        score >= minScore && !(isRead && forbids.test(text) && !/\b(?:just|only|instead)\b/.test(text)),
+    )
+    .toSorted((a, b) => Math.round((b.score - a.score) * 100) || b.rank - a.rank);
+  return all.filter((one, at) => all.findIndex(({ command }) => command === one.command) === at);
+}
+
+const isTypoOfChange = ({ isRead, isMisspelled }: Reading): boolean => isMisspelled && !isRead;
+const verbOf = ({ command }: Reading): string => command.split(" ")[0] ?? "";

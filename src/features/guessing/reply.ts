@@ -1,0 +1,72 @@
+// Replies to text that is no exact command: runs the read that it stands for, or offers commands as buttons.
+
+import type { CommandInput, Reply } from "../../core/ports/surface.ts";
+import { type Choice, isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { RefusalCode } from "../../core/refusal-codes.ts";
+import { redact } from "../../core/secrets/secrets.ts";
+import { escapedText, orCommands, sentence } from "../../core/verbs/command-text.ts";
+import { parse } from "../../dispatch/parse/parse.ts";
+import type { Parsed, Verbs } from "../../dispatch/parse/parsed.ts";
+
+export interface Guess {
+  /** The likeliest first. */
+  readonly commands: readonly [string, ...string[]];
+  /** The first command is what was meant, and the others need not be shown. */
+  readonly isSure: boolean;
+  /** One sentence to show with the offer or the answer. */
+  readonly note?: string;
+}
+
+export interface Asked {
+  readonly verbs: Verbs;
+  readonly input: CommandInput;
+  /** Why the text could not be taken as it is. An offer keeps this code. */
+  readonly code: RefusalCode;
+  /** Handles a read as if the person had typed it. */
+  readonly run: (input: CommandInput, parsed: Parsed) => Promise<Reply>;
+}
+
+const maxOffers = 3;
+
+export async function replyToGuess({ verbs, input, code, run }: Asked, guess: Guess): Promise<Reply> {
+  const [command] = guess.commands;
+  const text = escapedText(command);
+  const parsed = parse(text, verbs);
+  if (!guess.isSure || isRefusal(parsed) || parsed.action.kind !== "read")
+    return { kind: "refusal", refusal: offer(code, guess) };
+  const reply = await run({ ...input, text }, parsed);
+  if (reply.kind === "refusal") {
+    const hint = `${reply.refusal.hint}\nThat was read as \`/ops ${command}\`\n${guess.note ?? ""}`.trim();
+    return { kind: "refusal", refusal: { ...reply.refusal, hint } };
+  }
+  if (reply.kind !== "message") return reply;
+  const note = guess.note ? [{ kind: "small", text: sentence(guess.note) } as const] : [];
+  return { ran: command, ...reply, message: { ...reply.message, parts: [...note, ...reply.message.parts] } };
+}
+
+function offer(code: RefusalCode, { commands, isSure, note = "" }: Guess): Refusal {
+  const offered = commands.slice(0, isSure ? 1 : maxOffers);
+  return {
+    kind: "refusal",
+    code,
+    message: `Did you mean ${orCommands(offered)}?`,
+    hint: note,
+    choices: choicesOf(offered),
+    isOffer: true,
+  };
+}
+
+/** People's words, in quotes. A backtick in them must not make a command of the bot's. */
+export const quoted = (said: readonly string[]): string =>
+  [...new Set(said)].map((one) => `“${one.replaceAll("`", "'").replaceAll(/ +/g, " ")}”`).join(", ");
+
+export const leftOutNote = (said: readonly string[]): string => (said.length === 0 ? "" : `Left out: ${quoted(said)}.`);
+
+/** Slack's limit for a button's value. */
+const maxValueLength = 2_000;
+
+/** No button for a command that would not come back as it is: too long, or with a secret that redaction replaces. */
+export const choicesOf = (commands: readonly string[]): readonly Choice[] =>
+  commands
+    .map((command) => ({ label: command, command: escapedText(command) }))
+    .filter(({ label, command }) => command.length <= maxValueLength && redact(label) === label);

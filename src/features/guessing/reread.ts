@@ -1,0 +1,81 @@
+// Reads a line once more after it was refused as typed: as another tool's line, with inexact names, or as a phrase.
+// An exact command never gets here, so it costs nothing and keeps its meaning.
+
+import type { CommandInput, Reply } from "../../core/ports/surface.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { CommandDeps, Failed } from "../../dispatch/handling.ts";
+import { isQuestion, mayGuess } from "../../dispatch/inexact-text.ts";
+import type { Parsed } from "../../dispatch/parse/parsed.ts";
+import { passedOverIn } from "../../dispatch/parse/passed-over.ts";
+import { findTimes } from "../../dispatch/parse/times.ts";
+import { replyWithoutEmphasis } from "./emphasis.ts";
+import { looksInexact, replyByNames } from "./names/reply.ts";
+
+/** null: the line means nothing else. */
+export async function reread(handling: CommandDeps, failed: Failed): Promise<Reply | null> {
+  const { input, parsed, code } = failed;
+  if (!mayGuess(input) || input.isReread === true || input.document !== null) return null;
+  // A verb alone is no phrase: it opens its form, for which Slack gives three seconds.
+  const isVerbAlone = !isRefusal(parsed) && input.text.trim().toLowerCase() === parsed.action.name;
+  if (code !== null && (isVerbAlone || !aboutWords.test(code))) return replyByNames(handling, { ...failed, code });
+  // Loaded only now, so that the start does not wait for the index of phrases.
+  const [
+    { lineOf, phraseOf },
+    { isCommandLine },
+    { mayHaveParts, replyByParts },
+    { replyToPhrase, replyToQuestion, replyToToolLine },
+  ] = await Promise.all([import("./line.ts"), import("./is-meant.ts"), import("./parts.ts"), import("./phrase.ts")]);
+  let looked: ReturnType<typeof lineOf> | undefined;
+  const withLine = async (reply: typeof replyToPhrase): Promise<Reply | null> => {
+    looked ??= lineOf(handling, failed);
+    const line = await looked;
+    return line && reply(line, failed);
+  };
+  const byParts = async () => (mayHaveParts(failed) ? withLine(replyByParts) : null);
+  const byPhrase = async () => (isCommandLine(failed, phraseOf(failed)) ? null : withLine(replyToPhrase));
+  if (code === null) {
+    const passedOver = passedOverIn(input.text);
+    if (passedOver.length > 0)
+      return (await byParts()) ?? (await byPhrase()) ?? replyToQuestion(handling, failed, passedOver);
+    if (!isRefusal(parsed) && hasStopWords(parsed, input)) return (await byParts()) ?? byPhrase();
+    return replyByNames(handling, { ...failed, code: "bad-argument" });
+  }
+  // “stop argo from syncing” is a phrase, although `stop` does not work on a namespace called argocd.
+  const isVerbAndName = input.text.trim().split(/ +/).length <= 2;
+  const refused = async (said: Refusal) =>
+    (isVerbAndName ? null : ((await byParts()) ?? (await byPhrase()))) ?? failed.refused(said);
+  const byNames = () => replyByNames(handling, { ...failed, code, refused });
+  // The resolver of names knows no times: it would make one a name, or a part of a text.
+  const isTimed = findTimes(phraseOf(failed).replace(/\bbecause\b.*/is, "")).some(({ kind }) => kind !== "end");
+  const ways = isQuestion(input.text)
+    ? [byParts, byPhrase, byNames]
+    : isTimed
+      ? [byParts, byNames, byPhrase]
+      : [byNames, byParts, byPhrase];
+  for (const way of [() => replyToToolLine(handling, failed), ...ways]) {
+    const reply = await way();
+    if (reply !== null) return reply;
+  }
+  return replyWithoutEmphasis({ ...failed, code, verbs: handling.deps.verbs });
+}
+
+const aboutWords =
+  /^(?:no-such-.*|missing-argument|bad-argument|unknown-flag|too-many-words|wrong-kind|unclosed-quote)$/;
+
+const stopWordPattern =
+  /^(?:for|of|in|on|about|from|with|the|my|this|last|today|now|please|pls|except|firing|log|logs|trail)(?: |$)| (?:the|please|pls|alerts?|in|logs|and|except|last|this|past|since|today|yesterday)(?: |$)|^yesterday$|\?$/i;
+
+/** Such a line is valid, and would not do what it says. */
+export const wouldBeMisread = (parsed: Parsed, input: CommandInput): boolean =>
+  looksInexact(parsed) || hasStopWords(parsed, input) || passedOverIn(input.text).length > 0;
+
+/** `alerts for checkout` would look for the word “for”. */
+function hasStopWords({ action, typed }: Parsed, { text }: CommandInput): boolean {
+  if (action.kind !== "read" && action.name !== "silence") return false;
+  for (const key in typed) {
+    const place = action.params[key]?.place;
+    if ((place === "rest" || place === "word") && stopWordPattern.test(typed[key] ?? ""))
+      return !/["'“‘`={(]/.test(text);
+  }
+  return false;
+}
