@@ -1,10 +1,11 @@
 // Computes when the sample shop's checkout was broken: from its bad release until the last such pod was gone.
-import type { FakeSystemCall } from "../src/integrations/system/fake.ts";
+
 import { asNumber, asObjects, asString, at } from "./cluster/json.ts";
 import type { ObjectAccess } from "./cluster/objects.ts";
 import { queryWorkers } from "./cluster/seed/query-cluster.ts";
 import { BROKEN_CHECKOUT } from "./cluster/seed/shop.ts";
 import { galleryPercent } from "./cluster/seed/storefront.ts";
+import type { FakeSystemCall } from "./fakes/system/fake.ts";
 
 /** Everything about the sample cluster that the fake systems' answers depend on. */
 export function scenarioOf(objects: ObjectAccess): FakeSystemCall["trouble"] {

@@ -8,9 +8,10 @@ import { githubIssues } from "../src/integrations/github-issues/index.ts";
 import { systems } from "../src/integrations/index.ts";
 import { openNats } from "../src/integrations/nats/broker.ts";
 import { queryEngine } from "../src/integrations/query-engine/index.ts";
-import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "../src/integrations/system/fake.ts";
 import { isOverHttps, isOverNats, type ListedSystem } from "../src/integrations/system/over-nats.ts";
 import { callerRule, demoCaller } from "./caller.ts";
+import { loadFake, startFakeNats } from "./fakes/index.ts";
+import type { FakeSystem, FakeSystemAnswer, FakeSystemCall } from "./fakes/system/fake.ts";
 
 export interface DemoSystems {
   /** The ports and the caller's token, by the variables that the configuration names. */
@@ -75,14 +76,14 @@ export async function startDemoSystems(
   const started = await Promise.all(
     [...shown.filter(isOverHttps), githubIssues].map(async (system) => ({
       variable: variableOf(system),
-      server: await serve(await system.fakeSystem(), trouble, now),
+      server: await serve(await loadFake(system), trouble, now),
     })),
   );
   const ports = new Map(
     started.map(({ variable, server }) => [variable, String((server.address() as AddressInfo).port)]),
   );
   const brokers = new Map(
-    await Promise.all(shown.filter(isOverNats).map(async (one) => [natsUrl(one), await one.fakeNats()] as const)),
+    await Promise.all(shown.filter(isOverNats).map(async (one) => [natsUrl(one), await startFakeNats(one)] as const)),
   );
   return {
     named: (variable) => (variable === demoCaller.tokenEnv ? demoCaller.token : ports.get(variable)),

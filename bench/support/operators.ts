@@ -1,7 +1,8 @@
 // Benchmark process that runs operator-kit operators with 20 resources each, so their CPU time is not the bot's.
+
+import { seed } from "../../demo/fakes/operators/fake.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openNats } from "../../src/integrations/nats/broker.ts";
-import { seed } from "../../src/integrations/operators/fake.ts";
 import { sampleOperator } from "../../src/operator-kit/sample.ts";
 import { type Served, serveOn } from "../../src/operator-kit/serve.ts";
 import { detailOf, servePart } from "./serve-part.ts";

@@ -1,6 +1,6 @@
 // Lets the fake Argo CD read the repository of a fake Git host.
 
-import type { FakeRepository } from "../../src/integrations/system/git/fake-repository.ts";
+import type { FakeRepository } from "../fakes/system/git/fake-repository.ts";
 import type { HostedRepository } from "../gitops/hosted.ts";
 import { repositoryUrl } from "./seed.ts";
 

@@ -1,11 +1,7 @@
 // Saves the demo's repository to disk and loads it, so that a pull request and Argo CD's history outlive a restart.
 
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import {
-  type FakeCommit,
-  type FakePullRequest,
-  FakeRepository,
-} from "../../src/integrations/system/git/fake-repository.ts";
+import { type FakeCommit, type FakePullRequest, FakeRepository } from "../fakes/system/git/fake-repository.ts";
 import { manifestOf, manifestPath, repositoryName, services } from "./seed.ts";
 
 interface SavedRepository {

@@ -2,10 +2,10 @@
 
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { fakeGitea } from "../../src/integrations/gitea/fake.ts";
-import type { FakeSystem } from "../../src/integrations/system/fake.ts";
-import type { FakeRepository } from "../../src/integrations/system/git/fake-repository.ts";
 import type { ObjectAccess } from "../cluster/objects.ts";
+import { fakeGitea } from "../fakes/gitea/fake.ts";
+import type { FakeSystem } from "../fakes/system/fake.ts";
+import type { FakeRepository } from "../fakes/system/git/fake-repository.ts";
 import type { HostedRepository } from "../gitops/hosted.ts";
 import { appsNamespace } from "../gitops/seed.ts";
 import { closeServer, serve } from "../systems.ts";

@@ -68,8 +68,8 @@ const mayImport: Readonly<Record<string, readonly string[]>> = {
   "integrations/prometheus": [...system, "kubernetes"],
   // It writes manifests as YAML.
   "integrations/dataos": [...system, "kubernetes"],
-  // It shares the protocol with the kit, and its fake is the kit's sample.
-  "integrations/operators": ["core", "integrations/system", "integrations/nats/fake.ts", "operator-kit"],
+  // It shares the protocol with the kit.
+  "integrations/operators": ["core", "integrations/system", "operator-kit"],
 };
 
 /** They put the program together, so they may import everything. */
@@ -155,6 +155,19 @@ test("guessing and forms are features, and the guards on inexact text are not", 
     );
 });
 
+test("src has no fake, and only the command `demo` imports the demo", () => {
+  const paths = sources.map(({ file }) => file);
+  assert.deepEqual(
+    paths.filter((file) => /\bfakes?\b|^src\/integrations\/.*\bsample\b/.test(file)),
+    [],
+  );
+  const importers = sources.filter(({ imports }) => imports.some(({ target }) => isIn(target, ["demo", "test"])));
+  assert.deepEqual(
+    importers.map(({ file }) => file),
+    ["src/cli/demo.ts"],
+  );
+});
+
 test("each folder imports only what it may", () => {
   const longestFirst = Object.keys(mayImport).toSorted((a, b) => b.length - a.length);
   const wrong = sources
@@ -185,11 +198,11 @@ test("no stage of a request imports a later one", () => {
   assert.ok(sources.some(({ file }) => stageOf(file) === stages.length - 1));
 });
 
-test("only the composition, the operator kit and its fake read the system's clock", () => {
+test("only the composition and the operator kit read the system's clock", () => {
   const readers = sources.filter(({ imports }) =>
     imports.some(({ target }) => target === "src/core/time/system-clock.ts"),
   );
-  const allowed = [...composition, "src/operator-kit", "src/integrations/operators"];
+  const allowed = [...composition, "src/operator-kit"];
   assert.deepEqual(
     readers.map(({ file }) => file).filter((file) => !isIn(file, allowed)),
     [],

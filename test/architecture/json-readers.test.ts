@@ -5,8 +5,6 @@ import { test } from "node:test";
 
 /** They read what the bot itself has stored, or what a person checks with the command line. */
 const ownRecords = ["src/store/", "src/audit/"];
-/** Fakes of outside systems, which only the demo and the tests load. */
-const fakes = /\/fake[^/]*\.ts$|\/sample\//;
 
 /** File → how many calls it has, by why their text needs no limit. */
 const allowed: Readonly<Record<string, Readonly<Record<string, number>>>> = {
@@ -42,7 +40,7 @@ const comments = /^\s*(?:\/\/|\/?\*).*$/gm;
 
 test("Guarantee (input): JSON from outside is parsed only by the reader that counts values and depth first", () => {
   const found = globSync("src/**/*.ts")
-    .filter((file) => !ownRecords.some((folder) => file.startsWith(folder)) && !fakes.test(file))
+    .filter((file) => !ownRecords.some((folder) => file.startsWith(folder)))
     .map((file) => [file, readFileSync(file, "utf8").replace(comments, "").match(parses)?.length ?? 0] as const)
     .filter(([, calls]) => calls > 0);
   assert.deepEqual(Object.fromEntries(found), Object.assign({}, ...Object.values(allowed)));

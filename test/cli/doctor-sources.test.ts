@@ -1,8 +1,10 @@
 // Tests that doctor queries each source of logs, traces, metrics and alerts, and names the setting that is wrong.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { loadFake } from "../../demo/fakes/index.ts";
+import type { FakeSystem } from "../../demo/fakes/system/fake.ts";
 import { systems } from "../../src/integrations/index.ts";
-import type { FakeSystem } from "../../src/integrations/system/fake.ts";
 import { isOverNats } from "../../src/integrations/system/over-nats.ts";
 import { serveFake } from "../support/serve-fake.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
@@ -19,7 +21,7 @@ interface Setup {
 async function says(t: TestContext, name: string, { settings, path = "", serve = (usual) => usual }: Setup = {}) {
   const system = systems.find((one) => one.name === name);
   assert.ok(system !== undefined && !isOverNats(system));
-  const { url, ca } = await serveFake(t, { answer: serve((await system.fakeSystem()).answer) }, "nothing");
+  const { url, ca } = await serveFake(t, { answer: serve((await loadFake(system)).answer) }, "nothing");
   return doctorOn(t, { [name]: { url: `${url}${path}`, caFile: writeTemporaryFile(t, "ca.pem", ca), ...settings } });
 }
 

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { test } from "node:test";
+import type { FakeCheckState, FakeProtection } from "../../demo/fakes/system/git/fake-repository.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { GitRepository, HostAnswer, NewCommit, PullRequest } from "../../src/core/ports/git.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
-import type { FakeCheckState, FakeProtection } from "../../src/integrations/system/git/fake-repository.ts";
 import { longPause } from "../support/pause.ts";
 import { refused } from "./systems.ts";
 

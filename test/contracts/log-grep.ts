@@ -3,12 +3,12 @@ import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
 import { test } from "node:test";
 import fc from "fast-check";
+import type { Index } from "../../demo/fakes/elasticsearch/fake-index.ts";
+import { type PodLine, shippers } from "../../demo/fakes/elasticsearch/fake-shippers.ts";
 import { searchLogs } from "../../src/commands/cluster/logs/search-logs.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { LogSearch, LogSearchQuery } from "../../src/core/ports/log-search.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import type { Index } from "../../src/integrations/elasticsearch/fake-index.ts";
-import { type PodLine, shippers } from "../../src/integrations/elasticsearch/fake-shippers.ts";
 import { newestLines } from "../../src/integrations/elasticsearch/scan.ts";
 import type { OpenIndexes } from "./mixed-mappings.ts";
 

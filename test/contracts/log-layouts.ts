@@ -1,11 +1,11 @@
 // The contract tests of a log search over the indexes of several shippers, on a fake or a real Elasticsearch.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { Index } from "../../demo/fakes/elasticsearch/fake-index.ts";
+import { type PodLine, shippers } from "../../demo/fakes/elasticsearch/fake-shippers.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { LogSearch, LogSearchQuery } from "../../src/core/ports/log-search.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import type { Index } from "../../src/integrations/elasticsearch/fake-index.ts";
-import { type PodLine, shippers } from "../../src/integrations/elasticsearch/fake-shippers.ts";
 import type { OpenIndexes } from "./mixed-mappings.ts";
 
 const untilMs = Date.UTC(2026, 0, 5);

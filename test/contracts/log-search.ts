@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import fc from "fast-check";
+import { sampleCluster, sampleLines } from "../../demo/fakes/system/sample-logs.ts";
 import { recentRange } from "../../src/commands/cluster/logs/search-logs.ts";
 import type { LogSearch, LogSearchQuery, LogSearchResult } from "../../src/core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
-import { sampleCluster, sampleLines } from "../../src/integrations/system/sample-logs.ts";
 import { podsOf } from "../../src/kubernetes/pod-names.ts";
 import { kind } from "../dispatch/clusters.ts";
 import { apiFailures, openedOn, refused, replacing } from "./systems.ts";

@@ -1,10 +1,10 @@
 // The contract tests of a log search over indexes with different field mappings, on a fake or a real server.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import type { Index } from "../../demo/fakes/elasticsearch/fake-index.ts";
+import { shippers } from "../../demo/fakes/elasticsearch/fake-shippers.ts";
 import type { LogSearch, LogSearchQuery } from "../../src/core/ports/log-search.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import type { Index } from "../../src/integrations/elasticsearch/fake-index.ts";
-import { shippers } from "../../src/integrations/elasticsearch/fake-shippers.ts";
 import { podsOf } from "../../src/kubernetes/pod-names.ts";
 import { kind } from "../dispatch/clusters.ts";
 

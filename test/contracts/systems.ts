@@ -2,6 +2,8 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { loadFake } from "../../demo/fakes/index.ts";
+import type { FakeSystem } from "../../demo/fakes/system/fake.ts";
 import { emptyScope } from "../../src/core/config/cluster-scope.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
@@ -21,13 +23,18 @@ interface Opened {
   readonly instance: OpenedInstance;
 }
 
+/** A test can give a system another fake than its usual one. */
+type WithFake = AnySystem & { readonly fakeSystem?: () => Promise<FakeSystem<unknown>> };
+
+const fakeFor = (system: WithFake) => system.fakeSystem?.() ?? loadFake(system);
+
 export async function openedOn(
   t: TestContext,
-  system: AnySystem,
+  system: WithFake,
   token = goodToken,
   clusterScope = emptyScope,
 ): Promise<Opened> {
-  const fakeSystem = await system.fakeSystem();
+  const fakeSystem = await fakeFor(system);
   const api = await serveFake(t, fakeSystem, asksToken(system) ? "token" : "nothing");
   const configured = {
     name: "one",
@@ -48,10 +55,10 @@ export function replacing(
   system: AnySystem,
   where: "call" | "answer",
   [from, to]: readonly [string, string],
-): AnySystem {
+): WithFake {
   const replaced = <T>(value: T): T => JSON.parse(JSON.stringify(value).replaceAll(from, to)) as T;
-  const fakeSystem: AnySystem["fakeSystem"] = async () => {
-    const { answer, settings } = await system.fakeSystem();
+  const fakeSystem: WithFake["fakeSystem"] = async () => {
+    const { answer, settings } = await fakeFor(system);
     if (where === "answer") return { settings, answer: (call) => replaced(answer(call)) };
     return {
       settings,

@@ -2,10 +2,10 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { sampleCluster } from "../../demo/fakes/system/sample-logs.ts";
 import type { FoundTrace, FoundTraces, TraceSearch, TraceSearchQuery } from "../../src/core/ports/trace-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
-import { sampleCluster } from "../../src/integrations/system/sample-logs.ts";
 import { apiFailures, openedOn, refused, replacing } from "./systems.ts";
 
 export interface TraceHarness {

@@ -1,11 +1,11 @@
 // The contract tests that every issue tracker must pass.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { storeTicket } from "../../demo/fakes/system/sample-tickets.ts";
 import { trackerKinds } from "../../src/core/config/tracker.ts";
 import { listAt } from "../../src/core/json/json.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { jira } from "../../src/integrations/jira/index.ts";
-import { storeTicket } from "../../src/integrations/system/sample-tickets.ts";
 import { trackerOn } from "../support/trackers.ts";
 import { refused } from "./systems.ts";
 

@@ -5,8 +5,8 @@ import { test } from "node:test";
 import { startSampleCluster } from "../../demo/cluster/cluster.ts";
 import { DEMO_BROKEN_IMAGES, seedDemo } from "../../demo/cluster/seed/demo.ts";
 import { GOOD_CHECKOUT } from "../../demo/cluster/seed/shop.ts";
+import { sampleTraces } from "../../demo/fakes/system/sample-traces.ts";
 import { outageIn } from "../../demo/outage.ts";
-import { sampleTraces } from "../../src/integrations/system/sample-traces.ts";
 
 const startMs = Date.parse("2026-03-02T09:00:00Z");
 const minute = 60_000;

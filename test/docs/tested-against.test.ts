@@ -40,10 +40,12 @@ test("every system with a fake has a row, and one with tests on its real server 
   const plain = (text: string) => text.toLowerCase().replace(/[^a-z]/g, "");
   const aliases: Readonly<Record<string, string>> = { "github-issues": "github", "query-engine": "trino" };
   const lacking = (files: string, among: typeof rows) =>
-    globSync(files, { exclude: ["*/integrations/system/*", "test/integrations/*/prox*.systems.ts"] })
+    globSync(files, {
+      exclude: ["demo/fakes/system/*", "test/integrations/system/*", "test/integrations/*/prox*.systems.ts"],
+    })
       .map((file) => basename(dirname(file)))
       .filter((name) => !among.some(({ system }) => plain(system).includes(plain(aliases[name] ?? name))));
-  assert.deepEqual(lacking("src/integrations/*/fake.ts", rows), []);
+  assert.deepEqual(lacking("demo/fakes/*/fake.ts", rows), []);
   const real = rows.filter(({ against, tiers }) => against.startsWith("**real**") && tiers.includes("systems"));
   assert.deepEqual(lacking("test/integrations/*/*.systems.ts", real), []);
 });

@@ -1,10 +1,10 @@
 // F17: kills the bot and loses answers at a commit, a pull request and a merge; each is made once, and only when approved.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import type { FakeWrite } from "../../demo/fakes/system/git/fake-host.ts";
 import { imageOf, manifestOf, manifestPath } from "../../demo/git/seed.ts";
 import { systemClock } from "../../demo/slack/clock.ts";
 import type { Delivery } from "../../src/core/records/git.ts";
-import type { FakeWrite } from "../../src/integrations/system/git/fake-host.ts";
 import { approve, idOf, requestChange } from "../support/chat.ts";
 import { type GitTestEnv, startGitTestEnv } from "../support/git.ts";
 import { JumpClock } from "../support/jump-clock.ts";

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import fc from "fast-check";
+import { fakeEndpoint } from "../../demo/fakes/endpoints/fake.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { effects } from "../../src/integrations/endpoints/effects.ts";
-import { fakeEndpoint } from "../../src/integrations/endpoints/fake.ts";
 import { belowUrl, readPath } from "../../src/integrations/endpoints/read-call.ts";
 import { system } from "../../src/integrations/endpoints/system.ts";
 import { runs } from "../support/property-runs.ts";

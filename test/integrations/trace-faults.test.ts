@@ -1,6 +1,8 @@
 // Tests that each trace system's partial results are reported, and that links use its public address.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { loadFake } from "../../demo/fakes/index.ts";
 import { tracesMessage } from "../../src/commands/cluster/logs/trace-answer.ts";
 import type { TraceSearchQuery } from "../../src/core/ports/trace-search.ts";
 import { jaeger } from "../../src/integrations/jaeger/index.ts";
@@ -61,7 +63,7 @@ test("an answer that is too large is asked for with fewer traces", async (t) => 
 });
 
 async function pageIn(t: TestContext, settings: { readonly page?: string }): Promise<string | null | undefined> {
-  const api = await serveFake(t, await tempo.fakeSystem());
+  const api = await serveFake(t, await loadFake(tempo));
   const port = portOf(t, tempoSystem, api, { settings: { datasource: "traces-1", ...settings } });
   return given(await port.find(sought, 1)).failed[0]?.page;
 }
@@ -79,7 +81,7 @@ test("Tempo's traces open in the Grafana that is configured, and without one the
 
 /** Jaeger before 2.19 does not read `query.attributes`. The sample has one trace of checkout every two minutes. */
 async function oldJaeger(t: TestContext, maxTraces: number) {
-  const fake = await jaeger.fakeSystem();
+  const fake = await loadFake(jaeger);
   const answer: typeof fake.answer = (call) => {
     call.query.delete("query.attributes");
     if (Number(call.query.get("query.num_traces")) > maxTraces) return { status: 200, text: "x".repeat(4_000_001) };

@@ -2,6 +2,8 @@
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import type { SampleCluster } from "../../demo/cluster/cluster.ts";
+import { fakeGitea } from "../../demo/fakes/gitea/fake.ts";
+import type { FakeRepository } from "../../demo/fakes/system/git/fake-repository.ts";
 import { hostedFrom } from "../../demo/git/follow.ts";
 import { loadRepository } from "../../demo/git/persistence.ts";
 import { gitPortVariable } from "../../demo/git/section.ts";
@@ -12,8 +14,6 @@ import { appsNamespace, repository as sampleRepository } from "../../demo/gitops
 import { startRounds } from "../../demo/gitops/start.ts";
 import { closeServer, serve } from "../../demo/systems.ts";
 import { listAt, textAt } from "../../src/core/json/json.ts";
-import { fakeGitea } from "../../src/integrations/gitea/fake.ts";
-import type { FakeRepository } from "../../src/integrations/system/git/fake-repository.ts";
 
 /** The demo protects its default branch with it, but does not save that. */
 const check = "ci/validate";

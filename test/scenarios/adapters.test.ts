@@ -1,9 +1,9 @@
 // Tests the operator-kit adapters through the whole bot: printed manifests, a form, and a run on a fake platform.
 import assert from "node:assert/strict";
 import { after, mock, test } from "node:test";
+import { brokerInMemory } from "../../demo/fakes/nats/fake.ts";
 import { operator as operatorCommand } from "../../src/cli/operator.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
-import { brokerInMemory } from "../../src/integrations/nats/fake.ts";
 import { adapters } from "../../src/operator-kit/adapters/index.ts";
 import { serveOn } from "../../src/operator-kit/serve.ts";
 import { soon } from "../contracts/broker.ts";

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { describe, type TestContext, test } from "node:test";
+import { fakePrometheus } from "../../demo/fakes/prometheus/fake.ts";
 import { appRights } from "../../demo/gitops/seed.ts";
 import { seedApps, startControllers } from "../../demo/gitops/start.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import type { RequestId } from "../../src/core/ids.ts";
 import { textAt } from "../../src/core/json/json.ts";
 import { minuteMs } from "../../src/core/time/duration.ts";
-import { fakePrometheus } from "../../src/integrations/prometheus/fake.ts";
 import { temporaryStore } from "../store/samples.ts";
 import { startAgentTestEnv } from "../support/agents.ts";
 import { approve, cardOf, idOf, oneApproval, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";

@@ -1,6 +1,8 @@
 // Tests the bot's view of alert state, with a fake Alertmanager and without one.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { loadFake } from "../../demo/fakes/index.ts";
 import { scopeOf } from "../../src/core/config/cluster-settings.ts";
 import { hasEnded, listAlerts } from "../../src/features/incidents/record/alert-sources.ts";
 import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
@@ -13,7 +15,7 @@ import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { ana } from "../support/test-env.ts";
 
 test("alerts are checked against Alertmanager", async (t) => {
-  const { url, ca, answer } = await serveFake(t, await alertmanager.fakeSystem(), "nothing");
+  const { url, ca, answer } = await serveFake(t, await loadFake(alertmanager), "nothing");
   const server = { url, allowPrivateNetwork: true, caFile: writeTemporaryFile(t, "ca.pem", ca) };
   const testEnv = await startIncidentTestEnv(t, { config: relaxedByAlerts(server) });
   const headers = { "content-type": "application/json" };

@@ -1,7 +1,9 @@
 // Tests Alertmanager from Slack: firing alerts, and approving, creating, listing and ending silences.
+
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
+import { loadFake } from "../../demo/fakes/index.ts";
 import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
 import { runCli } from "../cli/capture.ts";
 import {
@@ -20,7 +22,7 @@ import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { ana, ben, dev } from "../support/test-env.ts";
 
-const api = await serveFake({ after }, await alertmanager.fakeSystem(), "nothing");
+const api = await serveFake({ after }, await loadFake(alertmanager), "nothing");
 const caFile = writeTemporaryFile({ after }, "ca.pem", api.ca);
 const rule = "{ name: alerts, when: { system: alertmanager, actions: read, groups: platform }, allow: true }";
 const changes =

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { globSync, readFileSync, statSync } from "node:fs";
 import { after, test } from "node:test";
 import { stringify } from "yaml";
+import { fakeDataos, readSales } from "../../demo/fakes/dataos/fake.ts";
+import { fakeDataosResources } from "../../demo/fakes/dataos/sample/fake.ts";
 import { useCaseName } from "../../src/core/config/access-targets.ts";
 import { at } from "../../src/core/json/json.ts";
-import { fakeDataos, readSales } from "../../src/integrations/dataos/fake.ts";
-import { fakeDataosResources } from "../../src/integrations/dataos/sample/fake.ts";
 import {
   approve,
   idOf,

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
-import { fakeEndpoint } from "../../src/integrations/endpoints/fake.ts";
+import { fakeEndpoint } from "../../demo/fakes/endpoints/fake.ts";
 import { runCli } from "../cli/capture.ts";
 import {
   approve,

@@ -1,8 +1,10 @@
 // Runs the GitOps example: an alert opens an incident in the right cluster, and a new system waits for approval.
+
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { parse, stringify } from "yaml";
+import { loadFake } from "../../demo/fakes/index.ts";
 import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
 import { requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { alertOn, startIncidentTestEnv, until, waitForPost, webhookToken } from "../support/incidents.ts";
@@ -29,7 +31,7 @@ function example(demoText: string): string {
 }
 
 test("the GitOps example", async (t) => {
-  const { url, ca } = await serveFake(t, await alertmanager.fakeSystem(), "nothing");
+  const { url, ca } = await serveFake(t, await loadFake(alertmanager), "nothing");
   const testEnv = await startIncidentTestEnv(t, { config: example, named: { ALERT_WEBHOOK_TOKEN: webhookToken } });
 
   await t.test("a command for a system that only waits for approval says so", async () => {

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
 import { test } from "node:test";
-import { commitOf, type SampleRun } from "../../src/integrations/github-actions/sample.ts";
+import { commitOf, type SampleRun } from "../../demo/fakes/github-actions/sample.ts";
 import { app, appKey, startGithub } from "../integrations/github-actions/server.ts";
 import {
   approve,

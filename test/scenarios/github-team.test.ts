@@ -1,10 +1,10 @@
 // Tests temporary membership of a GitHub team, from the configuration file to a fake GitHub API over TLS.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { fakeGitHub, type GitHubState } from "../../demo/fakes/github/fake.ts";
 import type { Link, Person } from "../../src/core/person.ts";
 import type { People } from "../../src/core/ports/people.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
-import { fakeGitHub, type GitHubState } from "../../src/integrations/github/fake.ts";
 import { runCli } from "../cli/capture.ts";
 import { approve, idOf, messageText, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { JumpClock } from "../support/jump-clock.ts";

@@ -1,8 +1,8 @@
 // Tests Grafana from Slack: scoped dashboard links, a link under a diagnosis, and an annotation for a change.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { fakeGrafana } from "../../demo/fakes/grafana/fake.ts";
 import { at, type Json, listAt, textAt } from "../../src/core/json/json.ts";
-import { fakeGrafana } from "../../src/integrations/grafana/fake.ts";
 import { approve, idOf, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { serveFake } from "../support/serve-fake.ts";
 import { sharedTestEnv } from "../support/shared-test-env.ts";

@@ -1,7 +1,9 @@
 // Tests that a P0 needs one approver, and that grants and silences end with their incident.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { stringify } from "yaml";
+import { loadFake } from "../../demo/fakes/index.ts";
 import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
 import { approve, cardOf, idOf, requestAndComplete, requestIn, sendCommand, waitForCardText } from "../support/chat.ts";
 import { bindingOf, clusterNamesOf, startGrantsTestEnv } from "../support/grants.ts";
@@ -26,7 +28,7 @@ const steps = [
 ];
 
 test("powers begin and end with the incident", async (t) => {
-  const fakeSystem = await alertmanager.fakeSystem();
+  const fakeSystem = await loadFake(alertmanager);
   let deletes: "work" | "pretend" = "work";
   const answer: typeof fakeSystem.answer = (call) =>
     call.method === "DELETE" && deletes === "pretend" ? { status: 200, body: {} } : fakeSystem.answer(call);

@@ -1,9 +1,9 @@
 // Tests that an incident notices its recovery and a relapse, from metrics or from pods, and quotes present figures.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { answerWith } from "../../demo/fakes/prometheus/fake.ts";
 import { systemClock } from "../../demo/slack/clock.ts";
 import { dayMs, minuteMs } from "../../src/core/time/duration.ts";
-import { answerWith } from "../../src/integrations/prometheus/fake.ts";
 import { sendCommand } from "../support/chat.ts";
 import {
   declareIncident,

@@ -1,6 +1,8 @@
 // Tests that an incident's report is drafted, edited and posted before its channel is archived.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { loadFake } from "../../demo/fakes/index.ts";
 import { prometheus } from "../../src/integrations/prometheus/index.ts";
 import { approve, cardOf, messageText, requestIn, sendCommand, waitForCardText } from "../support/chat.ts";
 import {
@@ -19,7 +21,7 @@ import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { ana, ben, dev, finn, slackViolationsOf } from "../support/test-env.ts";
 
 test("the report of an incident", async (t) => {
-  const api = await serveFake(t, await prometheus.fakeSystem(), "nothing");
+  const api = await serveFake(t, await loadFake(prometheus), "nothing");
   const server = JSON.stringify({
     url: api.url,
     allowPrivateNetwork: true,

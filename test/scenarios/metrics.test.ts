@@ -1,7 +1,9 @@
 // Tests Prometheus queries from Slack, from the configuration file to the reply, with one server per cluster.
+
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { after, test } from "node:test";
+import { loadFake } from "../../demo/fakes/index.ts";
 import { prometheus } from "../../src/integrations/prometheus/index.ts";
 import { runCli } from "../cli/capture.ts";
 import { sendCommand } from "../support/chat.ts";
@@ -10,7 +12,7 @@ import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { ana, dev } from "../support/test-env.ts";
 
-const api = await serveFake({ after }, await prometheus.fakeSystem(), "nothing");
+const api = await serveFake({ after }, await loadFake(prometheus), "nothing");
 const caFile = writeTemporaryFile({ after }, "ca.pem", api.ca);
 const server = `{ url: "${api.url}", allowPrivateNetwork: true, caFile: "${caFile}"`;
 const rule = "{ name: metrics, when: { system: prometheus, groups: [platform, payments-leads] }, allow: true }";

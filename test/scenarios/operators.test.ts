@@ -1,7 +1,7 @@
 // Tests operators from Slack, on the in-memory broker.
 import { test } from "node:test";
+import { brokerInMemory } from "../../demo/fakes/nats/fake.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
-import { brokerInMemory } from "../../src/integrations/nats/fake.ts";
 import { operatorStory } from "../integrations/operators/story.ts";
 
 test("operators from Slack", async (t) => {

@@ -1,9 +1,9 @@
 // Tests that text written only inside a private incident appears nowhere outside it.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { fakeAlertmanager as alertmanager } from "../../demo/fakes/alertmanager/fake.ts";
+import { fakeGrafana } from "../../demo/fakes/grafana/fake.ts";
 import { verbs } from "../../src/commands/index.ts";
-import { fakeAlertmanager as alertmanager } from "../../src/integrations/alertmanager/fake.ts";
-import { fakeGrafana } from "../../src/integrations/grafana/fake.ts";
 import { waitUntilAllSent } from "../faults/history/idle.ts";
 import { approve, cardOf, requestIn, saysOf, sendCommand, waitForCardText } from "../support/chat.ts";
 import { declareIncident, lineOf, until, waitForEphemeral, waitForPost } from "../support/incidents.ts";

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { deployment } from "../../demo/cluster/seed/workload.ts";
+import { fakeGitea } from "../../demo/fakes/gitea/fake.ts";
+import { FakeRepository } from "../../demo/fakes/system/git/fake-repository.ts";
 import { textAt } from "../../src/core/json/json.ts";
-import { fakeGitea } from "../../src/integrations/gitea/fake.ts";
-import { FakeRepository } from "../../src/integrations/system/git/fake-repository.ts";
 import { serveFiles } from "../support/chart-repository.ts";
 import { approve, messageText, oneApproval, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { digestOf, pinned, startStaging } from "../support/promotion.ts";

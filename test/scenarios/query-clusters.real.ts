@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, test } from "node:test";
 import { queryCluster } from "../../demo/cluster/seed/query-cluster.ts";
-import { fakeQueryEngine } from "../../src/integrations/query-engine/fake.ts";
+import { fakeQueryEngine } from "../../demo/fakes/query-engine/fake.ts";
 import { startTestCluster } from "../cluster/start.ts";
 import { createNamespace, output, type TestCluster } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
 import { queryWorkers, seedQueryCluster } from "../../demo/cluster/seed/query-cluster.ts";
+import { fakeQueryEngine } from "../../demo/fakes/query-engine/fake.ts";
 import { numberAt } from "../../src/core/json/json.ts";
-import { fakeQueryEngine } from "../../src/integrations/query-engine/fake.ts";
 import {
   approve,
   idOf,

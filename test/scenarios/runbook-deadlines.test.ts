@@ -1,7 +1,7 @@
 // Tests runbook failures: a Job that never ends, a missing confirmation, an unavailable metric and a halt.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { fakeEndpoint } from "../../src/integrations/endpoints/fake.ts";
+import { fakeEndpoint } from "../../demo/fakes/endpoints/fake.ts";
 import {
   idOf,
   requestAndComplete,

@@ -1,7 +1,9 @@
 // Tests log search from Slack: it finds why checkout fails and shows no logs that the user may not see.
+
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { after, test } from "node:test";
+import { loadFake } from "../../demo/fakes/index.ts";
 import { victorialogs } from "../../src/integrations/victorialogs/index.ts";
 import { sendCommand } from "../support/chat.ts";
 import { serveFake } from "../support/serve-fake.ts";
@@ -9,7 +11,7 @@ import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { ana, startTestEnv } from "../support/test-env.ts";
 
-const api = await serveFake({ after }, await victorialogs.fakeSystem(), "nothing");
+const api = await serveFake({ after }, await loadFake(victorialogs), "nothing");
 const caFile = writeTemporaryFile({ after }, "ca.pem", api.ca);
 const server = `{ url: "${api.url}", allowPrivateNetwork: true, caFile: "${caFile}", clusters: production }`;
 const testEnv = await sharedTestEnv({ config: (text) => `${text}\nvictorialogs: [${server}]\n` });

@@ -1,12 +1,14 @@
 // Tests external systems that serve two clusters, with and without a cluster label.
+
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
-import { fakeAlertmanager } from "../../src/integrations/alertmanager/fake.ts";
+import { fakeAlertmanager } from "../../demo/fakes/alertmanager/fake.ts";
+import { loadFake } from "../../demo/fakes/index.ts";
+import { answerWith } from "../../demo/fakes/prometheus/fake.ts";
+import { metricsOf } from "../../demo/fakes/prometheus/sample/metrics.ts";
+import type { FakeSystem } from "../../demo/fakes/system/fake.ts";
 import { grafana } from "../../src/integrations/grafana/index.ts";
 import { loki } from "../../src/integrations/loki/index.ts";
-import { answerWith } from "../../src/integrations/prometheus/fake.ts";
-import { metricsOf } from "../../src/integrations/prometheus/sample/metrics.ts";
-import type { FakeSystem } from "../../src/integrations/system/fake.ts";
 import { tempo } from "../../src/integrations/tempo/index.ts";
 import { runCli } from "../cli/capture.ts";
 import { alertOn, lineOf, until, waitForPost } from "../support/incidents.ts";
@@ -37,9 +39,9 @@ const servers = {
       ...inCluster("prod-eu-1", metricsOf({ fromMs: 0, untilMs: 1 })),
     ]),
   }),
-  grafana: await served(await grafana.fakeSystem()),
-  loki: await served(await loki.fakeSystem()),
-  tempo: await served(await tempo.fakeSystem()),
+  grafana: await served(await loadFake(grafana)),
+  loki: await served(await loadFake(loki)),
+  tempo: await served(await loadFake(tempo)),
 };
 
 async function sectionsWith(keys: object, alertmanagerKeys = keys) {

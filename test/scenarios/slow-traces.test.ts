@@ -1,7 +1,9 @@
 // Tests Jaeger from Slack: failed traces first, then the slowest, each with its cause and a link.
+
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { after, test } from "node:test";
+import { loadFake } from "../../demo/fakes/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { jaeger } from "../../src/integrations/jaeger/index.ts";
 import { system } from "../../src/integrations/jaeger/system.ts";
@@ -14,7 +16,7 @@ import { sharedTestEnv } from "../support/shared-test-env.ts";
 import { writeTemporaryFile } from "../support/temporary-file.ts";
 import { ana, dev } from "../support/test-env.ts";
 
-const api = await serveFake({ after }, await jaeger.fakeSystem(), "nothing");
+const api = await serveFake({ after }, await loadFake(jaeger), "nothing");
 const caFile = writeTemporaryFile({ after }, "ca.pem", api.ca);
 const server = `{ url: "${api.url}", allowPrivateNetwork: true, caFile: "${caFile}"`;
 const rule = "{ name: traces, when: { system: jaeger, groups: platform }, allow: true }";

@@ -1,5 +1,5 @@
 // Canary test helpers: a Prometheus with scripted answers, and waiting for a canary's message.
-import { fakePrometheus } from "../../src/integrations/prometheus/fake.ts";
+import { fakePrometheus } from "../../demo/fakes/prometheus/fake.ts";
 import { oneApproval } from "./chat.ts";
 import { waitForPost } from "./incidents.ts";
 import { serveFake } from "./serve-fake.ts";

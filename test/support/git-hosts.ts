@@ -1,10 +1,10 @@
 // Opens a Git host's port on a server, from settings as they are written in the configuration.
 import assert from "node:assert/strict";
+import type { FakeGitHost } from "../../demo/fakes/system/git/fake-host.ts";
 import { readSetting } from "../../src/core/config/settings.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import type { GitRepository } from "../../src/core/ports/git.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
-import type { FakeGitHost } from "../../src/integrations/system/git/fake-host.ts";
 import { hostSettings } from "../../src/integrations/system/git/settings.ts";
 import { type OpenedInstance, openInstance } from "../../src/integrations/system/open.ts";
 import { goodToken, serveFake } from "./serve-fake.ts";

@@ -1,6 +1,10 @@
 // Starts a test environment with a fake Gitea, and a fake Argo CD that deploys its repository acme/deploy.
 
 import type { JsonObject } from "../../demo/cluster/json.ts";
+import { fakeGitea } from "../../demo/fakes/gitea/fake.ts";
+import type { FakeSystemAnswer } from "../../demo/fakes/system/fake.ts";
+import type { FakeGitHost } from "../../demo/fakes/system/git/fake-host.ts";
+import { type FakeChanges, type FakeCommit, FakeRepository } from "../../demo/fakes/system/git/fake-repository.ts";
 import { hostedFrom } from "../../demo/git/follow.ts";
 import {
   applicationOf,
@@ -20,14 +24,6 @@ import { appRights, appsNamespace, definitions, surroundings } from "../../demo/
 import { startRounds } from "../../demo/gitops/start.ts";
 import { at, listAt, textAt } from "../../src/core/json/json.ts";
 import type { Delivery } from "../../src/core/records/git.ts";
-import { fakeGitea } from "../../src/integrations/gitea/fake.ts";
-import type { FakeSystemAnswer } from "../../src/integrations/system/fake.ts";
-import type { FakeGitHost } from "../../src/integrations/system/git/fake-host.ts";
-import {
-  type FakeChanges,
-  type FakeCommit,
-  FakeRepository,
-} from "../../src/integrations/system/git/fake-repository.ts";
 import { until } from "../cluster/until.ts";
 import { writeTemporaryFile } from "./temporary-file.ts";
 import { startTestEnv, type Teardown, type TestEnv, type TestEnvOptions } from "./test-env.ts";

@@ -1,6 +1,7 @@
 // Serves the fake of an external system over TLS, behind a credential.
+
+import type { FakeSystem } from "../../demo/fakes/system/fake.ts";
 import type { SystemDefinition } from "../../src/integrations/system/define.ts";
-import type { FakeSystem } from "../../src/integrations/system/fake.ts";
 import { apiOf } from "../../src/integrations/system/open.ts";
 import { writeTemporaryFile } from "./temporary-file.ts";
 import { startTlsApi, type TlsApi } from "./tls-api.ts";

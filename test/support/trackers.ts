@@ -1,11 +1,11 @@
 // Opens an issue tracker client on its fake server.
 
+import { fakeGithubIssues as onGitHub } from "../../demo/fakes/github-issues/fake.ts";
+import { fakeGitlabIssues as onGitLab } from "../../demo/fakes/gitlab-issues/fake.ts";
+import { fakeJira as onJira } from "../../demo/fakes/jira/fake.ts";
 import type { TrackerSettings } from "../../src/core/config/tracker.ts";
-import { fakeGithubIssues as onGitHub } from "../../src/integrations/github-issues/fake.ts";
 import { githubIssues } from "../../src/integrations/github-issues/index.ts";
-import { fakeGitlabIssues as onGitLab } from "../../src/integrations/gitlab-issues/fake.ts";
 import { gitlabIssues } from "../../src/integrations/gitlab-issues/index.ts";
-import { fakeJira as onJira } from "../../src/integrations/jira/fake.ts";
 import { jira } from "../../src/integrations/jira/index.ts";
 import { portOf, serveFake } from "./serve-fake.ts";
 import type { Teardown } from "./test-env.ts";

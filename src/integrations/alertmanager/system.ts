@@ -44,7 +44,6 @@ export const system = defineSystem<Alertmanager, s.ValueOf<typeof settings>>({
     const found = await port.alerts([{ name: "alertname", how: "=", value: "none" }]);
     return isRefusal(found) ? found : null;
   },
-  fakeSystem: async () => (await import("./fake.ts")).fakeAlertmanager(),
 });
 
 async function alerts(api: JsonApi, matchers: readonly Matcher[]): Promise<readonly Alert[] | Refusal> {

@@ -28,7 +28,6 @@ export const dataos = defineSystem({
   open: dataosTarget,
   examine: (target) => target.examine(),
   members: (target) => target,
-  fakeSystem: async () => (await import("./fake.ts")).fakeDataos(),
 });
 
 export const dataosResources: AnySystem = {

@@ -48,5 +48,4 @@ export const system = defineSystem<Dataos, ResourceSettings>({
     const found = await listResources(api, { type: "cluster", workspace: "public" });
     return isRefusal(found) ? found : null;
   },
-  fakeSystem: async () => (await import("./sample/fake.ts")).fakeDataosResources(),
 });

@@ -42,7 +42,6 @@ export const system = defineSystem<Logs, Settings>({
   open: (api, given) => searchIn(searching(api, given), given.fields),
   examine: (port) => port.examine(),
   logs: (port) => port,
-  fakeSystem: async () => (await import("./fake.ts")).fakeElasticsearch,
 });
 
 function searching(api: JsonApi, { index, textFields, timeField }: Settings): LogSystem<Layout> {

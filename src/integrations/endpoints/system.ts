@@ -26,7 +26,6 @@ export const system = defineSystem<Endpoint, Settings>({
   // Some webhooks act on a GET.
   isExamined: ({ checkPath }) => checkPath !== undefined,
   effects: ({ api }) => effects(api),
-  fakeSystem: async () => (await import("./fake.ts")).fakeEndpoint,
 });
 
 async function checkHealth({ api, checkPath }: Endpoint): Promise<Refusal | null> {

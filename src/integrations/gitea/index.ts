@@ -12,5 +12,4 @@ export const gitea = defineSystem<GitServer, HostSettings>({
   open: (api, settings) => openServer(giteaHost, settings, api),
   examine: (server) => server.examine(),
   repositories: (server) => server.repositories,
-  fakeSystem: async () => (await import("./fake.ts")).fakeGitea(),
 });

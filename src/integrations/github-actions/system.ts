@@ -33,7 +33,6 @@ export const system = defineSystem<GitHub, Settings>({
   examine: checkHealth,
   effects,
   pipelines,
-  fakeSystem: async () => (await import("./fake.ts")).fakeGithubActions(),
 });
 
 /** An environment without the App's rule deploys without asking anybody, so that counts as a fault. */

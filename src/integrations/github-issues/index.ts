@@ -20,7 +20,6 @@ export const githubIssues = defineSystem<Tracker, TrackerSettings>({
   ...trackerOf("github-issues", "GitHub Issues", ["github"]),
   headers: { accept: "application/vnd.github+json", "x-github-api-version": "2022-11-28", "user-agent": "countersign" },
   open,
-  fakeSystem: async () => (await import("./fake.ts")).fakeGithubIssues(),
 });
 
 const ticketOf = (issue: Json) => numberedTicket(numberAt(issue, 0, "number"), textAt(issue, "html_url"));

@@ -35,5 +35,4 @@ export const githubRepositories = defineSystem<GitServer, s.ValueOf<typeof setti
   },
   examine: (server) => server.examine(),
   repositories: (server) => server.repositories,
-  fakeSystem: async () => (await import("./fake.ts")).fakeGithubRepositories(),
 });

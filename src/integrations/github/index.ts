@@ -20,5 +20,4 @@ export const github = defineSystem({
   open: gitHubTarget,
   examine: (target) => target.examine(),
   members: (target) => target,
-  fakeSystem: async () => (await import("./fake.ts")).fakeGitHub(),
 });

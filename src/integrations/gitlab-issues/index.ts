@@ -19,7 +19,6 @@ import {
 export const gitlabIssues = defineSystem<Tracker, TrackerSettings>({
   ...trackerOf("gitlab-issues", "GitLab Issues", ["gitlab"]),
   open,
-  fakeSystem: async () => (await import("./fake.ts")).fakeGitlabIssues(),
 });
 
 /** Paths take `iid`, the number within the project, and not `id`. */

@@ -12,5 +12,4 @@ export const gitlabRepositories = defineSystem<GitServer, HostSettings>({
   open: (api, settings) => openServer(gitlabHost, settings, api),
   examine: (server) => server.examine(),
   repositories: (server) => server.repositories,
-  fakeSystem: async () => (await import("./fake.ts")).fakeGitlabRepositories(),
 });

@@ -75,7 +75,6 @@ export const system = defineSystem<Grafana, s.ValueOf<typeof settings>>({
     },
   }),
   marks: ({ marks }) => marks,
-  fakeSystem: async () => (await import("./fake.ts")).fakeGrafana(),
 });
 
 async function ownOne(api: JsonApi, uid: string): Promise<readonly Dashboard[] | Refusal> {

@@ -35,7 +35,6 @@ export const system = defineSystem<Repository, Settings>({
   headers: {},
   open,
   examine: (repository) => repository.examine(),
-  fakeSystem: async () => (await import("./fake.ts")).fakeRepository,
 });
 
 function open(api: JsonApi, { url = "", charts }: Settings): Repository {

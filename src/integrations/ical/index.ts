@@ -12,5 +12,4 @@ export const ical = defineSystem({
   open: calendar,
   examine: checkShiftSource,
   shifts: (source) => source,
-  fakeSystem: async () => (await import("./fake.ts")).fakeCalendar,
 });

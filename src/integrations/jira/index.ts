@@ -11,5 +11,4 @@ export const jira = defineSystem<Tracker, TrackerSettings>({
   authorization: (token) =>
     token.includes(":") ? `Basic ${Buffer.from(token).toString("base64")}` : `Bearer ${token}`,
   open: jiraTracker,
-  fakeSystem: async () => (await import("./fake.ts")).fakeJira("jira-cloud"),
 });

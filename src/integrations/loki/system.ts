@@ -29,7 +29,6 @@ export const system = defineSystem<Logs, s.ValueOf<typeof settings>>({
   open: (api, { fields: named, tenant }) => searchIn(searching(api, tenant), named),
   examine: (port) => port.examine(),
   logs: (port) => port,
-  fakeSystem: async () => (await import("./fake.ts")).fakeLoki,
 });
 
 const nanoseconds = (ms: number): string => `${ms}000000`;

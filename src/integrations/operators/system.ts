@@ -29,5 +29,4 @@ export const system = defineNatsSystem<Connected>({
       return action === undefined ? null : resourceEffect(on, change, { action, key });
     },
   }),
-  fakeNats: async () => (await import("./fake.ts")).fakeOperators(),
 });

@@ -16,5 +16,4 @@ export const pagerduty = defineSystem({
   open: onCalls,
   examine: checkShiftSource,
   shifts: (source) => source,
-  fakeSystem: async () => (await import("./fake.ts")).fakePagerDuty([]),
 });

@@ -36,7 +36,6 @@ export const system = defineSystem<Prometheus, s.ValueOf<typeof settings>>({
   },
   signals,
   gauge,
-  fakeSystem: async () => (await import("./fake.ts")).fakePrometheus,
 });
 
 /** Less than the client waits for the whole answer. */

@@ -20,5 +20,4 @@ export const system = defineSystem<Coordinator, Settings>({
     const found = await coordinator.active();
     return isRefusal(found) ? found : null;
   },
-  fakeSystem: async () => (await import("./fake.ts")).fakeQueryEngine(),
 });

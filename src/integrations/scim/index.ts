@@ -16,5 +16,4 @@ export const scim = defineSystem({
   open: scimTarget,
   examine: (target) => target.examine(),
   members: (target) => target,
-  fakeSystem: async () => (await import("./fake.ts")).fakeScim(),
 });

@@ -23,7 +23,6 @@ import type { Check } from "../../core/verbs/check.ts";
 import type { Params } from "../../core/verbs/params.ts";
 import type { JsonApi } from "../https/json.ts";
 import { changeOf, type SystemChange } from "./change.ts";
-import type { FakeSystem } from "./fake.ts";
 import type { Logs } from "./log-search.ts";
 import { readOf, type SystemRead } from "./read.ts";
 import type { Traces } from "./trace-search.ts";
@@ -113,8 +112,6 @@ export interface SystemDefinition<Port, Settings> {
   readonly repositories?: (port: Port) => readonly Omit<GitRepository, "system" | "identity" | "clusters">[];
   /** For a system that grants temporary membership. */
   readonly members?: (port: Port) => AccessTarget;
-  /** Loads the system's fake, for the demo and the tests. */
-  readonly fakeSystem: () => Promise<FakeSystem<Settings>>;
 }
 
 /**
@@ -151,7 +148,6 @@ export interface AnySystem {
   tracker?(port: unknown): Tracker;
   repositories?(port: unknown): readonly Omit<GitRepository, "system" | "identity" | "clusters">[];
   members?(port: unknown): AccessTarget;
-  fakeSystem(): Promise<FakeSystem<unknown>>;
 }
 
 export interface System<Port, Settings> extends SystemDefinition<Port, Settings> {

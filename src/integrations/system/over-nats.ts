@@ -12,16 +12,9 @@ export interface Connected {
   readonly title: string;
 }
 
-/** An in-memory broker, with the fake services that run on it. */
-export interface FakeNats {
-  readonly broker: Broker;
-  stop(): Promise<void>;
-}
-
-export interface NatsSystem extends Omit<AnySystem, "open" | "fakeSystem"> {
+export interface NatsSystem extends Omit<AnySystem, "open"> {
   /** Makes no call. `closeSystems` closes the broker. */
   openOverNats(connected: Connected): unknown;
-  fakeNats(): Promise<FakeNats>;
 }
 
 /** An entry in the list of systems. */
@@ -33,7 +26,6 @@ export const isOverHttps = (system: ListedSystem): system is AnySystem => !isOve
 interface Definition<Port>
   extends Pick<SystemDefinition<Port, undefined>, "name" | "title" | "examine" | "effects" | "resources"> {
   readonly openOverNats: (connected: Connected) => Port;
-  readonly fakeNats: NatsSystem["fakeNats"];
 }
 
 export function defineNatsSystem<Port>(system: Definition<Port>) {

@@ -38,7 +38,6 @@ export const system = defineSystem<Traces, Settings>({
     return isRefusal(known) ? known : null;
   },
   traces: (port) => port,
-  fakeSystem: async () => (await import("./fake.ts")).fakeTempo,
 });
 
 /** The limit per trace: enough to find the longest matching span. */

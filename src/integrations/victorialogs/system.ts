@@ -31,7 +31,6 @@ export const system = defineSystem<Logs, s.ValueOf<typeof settings>>({
   open: (api, { fields: named, tenant }) => searchIn(searching(api, tenant), named),
   examine: (port) => port.examine(),
   logs: (port) => port,
-  fakeSystem: async () => (await import("./fake.ts")).fakeVictoriaLogs,
 });
 
 /** Less than the client waits for the whole answer. */

@@ -25,7 +25,6 @@ export const system = defineSystem<Traces, s.ValueOf<typeof settings>>({
     return isRefusal(known) ? known : null;
   },
   traces: (port) => port,
-  fakeSystem: async () => (await import("./fake.ts")).fakeZipkin,
 });
 
 function searching(api: JsonApi, page: string | undefined): TraceSystem {

@@ -1,10 +1,10 @@
 // Runs the on-call contract on each source, and tests how each handles bad responses.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { fakePagerDuty } from "../../../demo/fakes/pagerduty/fake.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { rotation } from "../../../src/identity/on-call/rotation.ts";
 import { ical } from "../../../src/integrations/ical/index.ts";
-import { fakePagerDuty } from "../../../src/integrations/pagerduty/fake.ts";
 import { pagerduty } from "../../../src/integrations/pagerduty/index.ts";
 import { firstHandover, known, onCallContract, override, weekMs } from "../../contracts/on-call.ts";
 import { portOf, serveFake } from "../../support/serve-fake.ts";

@@ -1,6 +1,8 @@
 // Checks the fake Alertmanager's behaviour against a real one: the same queries, silences and errors.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { loadFake } from "../../../demo/fakes/index.ts";
 import type { EffectChange } from "../../../src/core/records/plan.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { effects } from "../../../src/integrations/alertmanager/effects.ts";
@@ -22,7 +24,7 @@ const real = async (t: TestContext): Promise<Alertmanager> => {
 };
 
 const fakeSystem = async (t: TestContext): Promise<Alertmanager> =>
-  portOf(t, system, await serveFake(t, await system.fakeSystem()), { settings });
+  portOf(t, system, await serveFake(t, await loadFake(system)), { settings });
 
 async function firing(port: Alertmanager, text: string): Promise<readonly string[] | string> {
   const matchers = readMatchers(text);

@@ -1,6 +1,7 @@
 // Tests DataOS plans and effects on its fake: manifests, secrets, and a stuck, lying or unreachable server.
 import assert from "node:assert/strict";
 import { after, test as plainTest } from "node:test";
+import { fakeDataosResources } from "../../../demo/fakes/dataos/sample/fake.ts";
 import { effectView } from "../../../src/changes/effect.ts";
 import { verbs } from "../../../src/commands/index.ts";
 import { at, type Json, type JsonObject } from "../../../src/core/json/json.ts";
@@ -14,7 +15,6 @@ import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { nextText } from "../../../src/integrations/dataos/cron.ts";
 import { effects } from "../../../src/integrations/dataos/effects.ts";
 import { withValue } from "../../../src/integrations/dataos/resource.ts";
-import { fakeDataosResources } from "../../../src/integrations/dataos/sample/fake.ts";
 import { type ResourceSettings, system } from "../../../src/integrations/dataos/system.ts";
 import { manifests } from "../../contracts/system-documents.ts";
 import { refused } from "../../contracts/systems.ts";

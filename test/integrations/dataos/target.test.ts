@@ -1,9 +1,9 @@
 // Runs the access target contract on DataOS use cases, plus tests specific to DataOS.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { fakeDataos, readSales } from "../../../demo/fakes/dataos/fake.ts";
 import { useCaseName } from "../../../src/core/config/access-targets.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { fakeDataos, readSales } from "../../../src/integrations/dataos/fake.ts";
 import { dataos } from "../../../src/integrations/dataos/index.ts";
 import { type DataosSettings, grantName } from "../../../src/integrations/dataos/target.ts";
 import { accessTargetContract, signedIn, type TargetHarness } from "../../contracts/access-targets.ts";

@@ -1,8 +1,8 @@
 // Opens a log search on a fake Elasticsearch with the indexes of a test.
 import assert from "node:assert/strict";
-import { answerWith, fakeElasticsearch } from "../../../src/integrations/elasticsearch/fake.ts";
+import { answerWith, fakeElasticsearch } from "../../../demo/fakes/elasticsearch/fake.ts";
+import type { FakeSystem } from "../../../demo/fakes/system/fake.ts";
 import { elasticsearch } from "../../../src/integrations/elasticsearch/index.ts";
-import type { FakeSystem } from "../../../src/integrations/system/fake.ts";
 import type { OpenIndexes } from "../../contracts/mixed-mappings.ts";
 import { openedOn } from "../../contracts/systems.ts";
 

@@ -1,9 +1,9 @@
 // Runs the contracts of the fake Elasticsearch on a real OpenSearch, and tries what only a real one can do wrong.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { fakeElasticsearch, sampleIndexes } from "../../../demo/fakes/elasticsearch/fake.ts";
+import type { Index } from "../../../demo/fakes/elasticsearch/fake-index.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { fakeElasticsearch, sampleIndexes } from "../../../src/integrations/elasticsearch/fake.ts";
-import type { Index } from "../../../src/integrations/elasticsearch/fake-index.ts";
 import { system } from "../../../src/integrations/elasticsearch/system.ts";
 import { JsonApi, type JsonRequest } from "../../../src/integrations/https/json.ts";
 import { doctorOn } from "../../cli/doctor-sources-env.ts";

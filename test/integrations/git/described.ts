@@ -1,9 +1,9 @@
 // Plays the contract of Git hosts on a fake, and then holds all that was sent to the host's OpenAPI description.
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import type { FakeGitHost } from "../../../demo/fakes/system/git/fake-host.ts";
 import type { Json } from "../../../src/core/json/json.ts";
 import type { AnySystem } from "../../../src/integrations/system/define.ts";
-import type { FakeGitHost } from "../../../src/integrations/system/git/fake-host.ts";
 import { gitHostContract } from "../../contracts/git-hosts.ts";
 import { fakeBed } from "./fakes.ts";
 import { differences, type Exchange } from "./openapi.ts";

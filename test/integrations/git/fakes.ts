@@ -1,14 +1,14 @@
 // The fakes of the Git hosts, filled with the contract's repository.
 import assert from "node:assert/strict";
-import { fakeGitea } from "../../../src/integrations/gitea/fake.ts";
+import { fakeGitea } from "../../../demo/fakes/gitea/fake.ts";
+import { fakeGithubRepositories } from "../../../demo/fakes/github-repositories/fake.ts";
+import { fakeGitlabRepositories } from "../../../demo/fakes/gitlab-repositories/fake.ts";
+import type { FakeGitHost } from "../../../demo/fakes/system/git/fake-host.ts";
+import { FakeRepository } from "../../../demo/fakes/system/git/fake-repository.ts";
 import { gitea } from "../../../src/integrations/gitea/index.ts";
-import { fakeGithubRepositories } from "../../../src/integrations/github-repositories/fake.ts";
 import { githubRepositories } from "../../../src/integrations/github-repositories/index.ts";
-import { fakeGitlabRepositories } from "../../../src/integrations/gitlab-repositories/fake.ts";
 import { gitlabRepositories } from "../../../src/integrations/gitlab-repositories/index.ts";
 import type { AnySystem } from "../../../src/integrations/system/define.ts";
-import type { FakeGitHost } from "../../../src/integrations/system/git/fake-host.ts";
-import { FakeRepository } from "../../../src/integrations/system/git/fake-repository.ts";
 import { contractBranches, contractFiles, type GitBed } from "../../contracts/git-hosts.ts";
 import { openFake, type Teardown } from "../../support/git-hosts.ts";
 

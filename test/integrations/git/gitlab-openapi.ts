@@ -3,8 +3,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
+import { fakeGitlabRepositories } from "../../../demo/fakes/gitlab-repositories/fake.ts";
 import type { Json } from "../../../src/core/json/json.ts";
-import { fakeGitlabRepositories } from "../../../src/integrations/gitlab-repositories/fake.ts";
 import { gitlabRepositories } from "../../../src/integrations/gitlab-repositories/index.ts";
 import { describedContract } from "./described.ts";
 import { contractRepository } from "./fakes.ts";

@@ -1,6 +1,7 @@
 // Compares the calls of a client, and the answers of a fake, with an OpenAPI description of version 2 or 3.
+
+import type { FakeSystemAnswer, FakeSystemCall } from "../../../demo/fakes/system/fake.ts";
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../../src/core/json/json.ts";
-import type { FakeSystemAnswer, FakeSystemCall } from "../../../src/integrations/system/fake.ts";
 
 export type Exchange = readonly [FakeSystemCall, FakeSystemAnswer];
 

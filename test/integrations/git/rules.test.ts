@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { generateKeyPairSync } from "node:crypto";
 import { type TestContext, test } from "node:test";
-import { fakeGithubRepositories } from "../../../src/integrations/github-repositories/fake.ts";
+import { fakeGithubRepositories } from "../../../demo/fakes/github-repositories/fake.ts";
+import type { FakeSystem } from "../../../demo/fakes/system/fake.ts";
 import { githubRepositories } from "../../../src/integrations/github-repositories/index.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
-import type { FakeSystem } from "../../../src/integrations/system/fake.ts";
 import { changeOf, deadlineMs, given, propose } from "../../contracts/git-hosts.ts";
 import { openFake } from "../../support/git-hosts.ts";
 import { startTlsApi } from "../../support/tls-api.ts";

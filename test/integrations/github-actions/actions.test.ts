@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { commitOf } from "../../../demo/fakes/github-actions/sample.ts";
 import { verbs } from "../../../src/commands/index.ts";
 import type { Effect } from "../../../src/core/ports/effects.ts";
 import { noSystems } from "../../../src/core/ports/systems.ts";
@@ -15,7 +16,6 @@ import { whoTriggered } from "../../../src/dispatch/request/deployments.ts";
 import { reachOf } from "../../../src/features/runbooks/plan-step.ts";
 import { githubActions } from "../../../src/integrations/github-actions/index.ts";
 import { givenIn, inputsIn } from "../../../src/integrations/github-actions/inputs.ts";
-import { commitOf } from "../../../src/integrations/github-actions/sample.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
 import { appCredential } from "../../../src/integrations/system/github-app.ts";
 import { openInstance } from "../../../src/integrations/system/open.ts";

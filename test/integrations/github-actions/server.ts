@@ -1,6 +1,6 @@
 // Serves the fake GitHub with App authentication: a valid JWT gets a token, which alone opens the repository.
 import { generateKeyPairSync, verify } from "node:crypto";
-import { fakeGithubActions, sampleAppId } from "../../../src/integrations/github-actions/fake.ts";
+import { fakeGithubActions, sampleAppId } from "../../../demo/fakes/github-actions/fake.ts";
 import type { Teardown } from "../../support/test-env.ts";
 import { startTlsApi } from "../../support/tls-api.ts";
 

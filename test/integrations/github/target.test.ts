@@ -1,8 +1,8 @@
 // Runs the access target contract on GitHub teams, plus tests specific to GitHub.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { fakeGitHub } from "../../../demo/fakes/github/fake.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { fakeGitHub } from "../../../src/integrations/github/fake.ts";
 import { github } from "../../../src/integrations/github/index.ts";
 import { accessTargetContract, signedIn, type TargetHarness } from "../../contracts/access-targets.ts";
 import { portOf, serveFake } from "../../support/serve-fake.ts";

@@ -2,12 +2,12 @@
 
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { fakeGrafana } from "../../../demo/fakes/grafana/fake.ts";
 import { emptyScope } from "../../../src/core/config/cluster-scope.ts";
 import type { ExecutedChange } from "../../../src/core/ports/change-marks.ts";
 import type { Request } from "../../../src/core/records/request.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { markChange } from "../../../src/dispatch/execute/mark-change.ts";
-import { fakeGrafana } from "../../../src/integrations/grafana/fake.ts";
 import { system } from "../../../src/integrations/grafana/system.ts";
 import { manualClock, requestId, sampleRequest, silent, temporaryStore } from "../../store/samples.ts";
 import { portOf, serveFake } from "../../support/serve-fake.ts";

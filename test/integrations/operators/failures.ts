@@ -1,11 +1,11 @@
 // Shared tests that nothing runs twice when the broker, an operator or its platform fails.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { seed } from "../../../demo/fakes/operators/fake.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import { type Broker, BrokerFailure } from "../../../src/core/ports/broker.ts";
 import type { Effect } from "../../../src/core/ports/effects.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { seed } from "../../../src/integrations/operators/fake.ts";
 import * as ofOperator from "../../../src/integrations/operators/operator-effect.ts";
 import { readRegistry } from "../../../src/integrations/operators/registry.ts";
 import { linesOf, registrationOf, resourceEffect } from "../../../src/integrations/operators/resource-effect.ts";

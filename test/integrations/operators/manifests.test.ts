@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { fakeOperators } from "../../../demo/fakes/operators/fake.ts";
 import { verbs } from "../../../src/commands/index.ts";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { Manifests } from "../../../src/core/ports/manifests.ts";
@@ -12,7 +13,6 @@ import type { CommandContext } from "../../../src/core/verbs/context.ts";
 import { readArgs } from "../../../src/core/verbs/params.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { respelled } from "../../../src/dispatch/parse/respell.ts";
-import { fakeOperators } from "../../../src/integrations/operators/fake.ts";
 import { fieldsOf, specOf } from "../../../src/integrations/operators/schema/fields.ts";
 import { schemaFaults, valueFaults } from "../../../src/integrations/operators/schema/validate.ts";
 import { defaultLimits } from "../../../src/integrations/yaml/limits.ts";

@@ -1,6 +1,8 @@
 // Tests the messages shown for bad responses from Prometheus and compatible servers.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { loadFake } from "../../../demo/fakes/index.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { system } from "../../../src/integrations/prometheus/system.ts";
 import { apiOf } from "../../../src/integrations/system/open.ts";
@@ -24,7 +26,7 @@ const badly: readonly (readonly [string, ApiFault, RegExp])[] = [
 
 for (const [name, trouble, says] of badly)
   test(name, async (t) => {
-    const fakeSystem = await system.fakeSystem();
+    const fakeSystem = await loadFake(system);
     const api = await serveFake(t, fakeSystem);
     api.failNext("GET", trouble);
     const answer = await portOf(t, system, api, fakeSystem).over("up", range);
@@ -32,7 +34,7 @@ for (const [name, trouble, says] of badly)
   });
 
 test("a tenant is sent with every call, as Mimir and Thanos want it", async (t) => {
-  const fakeSystem = await system.fakeSystem();
+  const fakeSystem = await loadFake(system);
   const api = await serveFake(t, fakeSystem);
   const port = portOf(t, system, api, { settings: { ...fakeSystem.settings, tenant: "shop" } });
   await port.at("up", 0);
@@ -43,7 +45,7 @@ test("a tenant is sent with every call, as Mimir and Thanos want it", async (t) 
 });
 
 test("numbers keep the digits of a port that the environment names", async (t) => {
-  const api = await serveFake(t, await system.fakeSystem(), "nothing");
+  const api = await serveFake(t, await loadFake(system), "nothing");
   const { port } = new URL(api.url);
   const configured = {
     name: "one",

@@ -1,7 +1,9 @@
 // Tests that named queries give valid PromQL for any names, and that a name is never mistaken for PromQL.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
+import { loadFake } from "../../../demo/fakes/index.ts";
 import { verbs } from "../../../src/commands/index.ts";
 import { problemsIn } from "../../../src/config/walk-schema.ts";
 import { readSetting } from "../../../src/core/config/settings.ts";
@@ -114,7 +116,7 @@ test("the configuration says what is wrong with a query of its own", () => {
 });
 
 test("every named query is PromQL, for each family of metrics, in a workload and in a namespace", async (t) => {
-  const fakeSystem = await system.fakeSystem();
+  const fakeSystem = await loadFake(system);
   const port = portOf(t, system, await serveFake(t, fakeSystem), fakeSystem);
   const range = { fromMs: 0, untilMs: 3_600_000 };
   const families = [

@@ -2,6 +2,7 @@
 
 import assert from "node:assert/strict";
 import { after, test } from "node:test";
+import { loadFake } from "../../../demo/fakes/index.ts";
 import { emptyScope } from "../../../src/core/config/cluster-scope.ts";
 import type { Systems } from "../../../src/core/ports/systems.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
@@ -11,7 +12,7 @@ import { system } from "../../../src/integrations/prometheus/system.ts";
 import { commandContext, refTo, refusedAs } from "../../commands/make.ts";
 import { portOf, serveFake } from "../../support/serve-fake.ts";
 
-const fakeSystem = await system.fakeSystem();
+const fakeSystem = await loadFake(system);
 const api = await serveFake({ after }, fakeSystem);
 const usual = portOf({ after }, system, api, fakeSystem);
 

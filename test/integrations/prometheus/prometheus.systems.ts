@@ -1,8 +1,10 @@
 // Checks the fake Prometheus's behaviour against a real one, over plain HTTP in a private network.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
 import fc from "fast-check";
+import { loadFake } from "../../../demo/fakes/index.ts";
 import { isRefusal, type Refusal } from "../../../src/core/refusal.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
 import { gauge } from "../../../src/integrations/prometheus/gauge.ts";
@@ -29,7 +31,7 @@ const real = async (t: TestContext, watching: Watching = {}): Promise<Prometheus
   );
 
 const fakeSystem = async (t: TestContext): Promise<Prometheus> =>
-  portOf(t, system, await serveFake(t, await system.fakeSystem()), { settings: { queries: {} } });
+  portOf(t, system, await serveFake(t, await loadFake(system)), { settings: { queries: {} } });
 
 const said = (answer: PromqlResult | Refusal): string =>
   isRefusal(answer) ? `${answer.message} ${answer.hint}` : "answered";

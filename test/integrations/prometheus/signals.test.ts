@@ -1,6 +1,8 @@
 // Tests Prometheus signals for a diagnosis: only clear regressions, their start time, and alert thresholds.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { loadFake } from "../../../demo/fakes/index.ts";
 import type { SignalPlace } from "../../../src/core/ports/signals.ts";
 import { isRefusal, refuse } from "../../../src/core/refusal.ts";
 import { riseOf } from "../../../src/integrations/prometheus/rise.ts";
@@ -71,7 +73,7 @@ for (const [name, one, value] of thresholds)
   });
 
 test("checkout fails, with a plot; the others are well, and one without metrics of requests says nothing", async (t) => {
-  const fakeSystem = await system.fakeSystem();
+  const fakeSystem = await loadFake(system);
   const api = await serveFake(t, fakeSystem);
   const port = portOf(t, system, api, fakeSystem);
   const untilMs = Date.UTC(2026, 0, 5, 12);
@@ -103,7 +105,7 @@ test("checkout fails, with a plot; the others are well, and one without metrics 
 });
 
 test("where nearly nobody asks, one request that fails is no symptom", async (t) => {
-  const fakeSystem = await system.fakeSystem();
+  const fakeSystem = await loadFake(system);
   const port = portOf(t, system, await serveFake(t, fakeSystem), fakeSystem);
   const untilMs = Date.UTC(2026, 0, 5, 12);
   const place = { cluster: "production", namespace: "shop", workload: "checkout", pods: "checkout-.*" };
@@ -116,7 +118,7 @@ test("where nearly nobody asks, one request that fails is no symptom", async (t)
 });
 
 test("a container that is often throttled is named, and a failure of that query hides no symptom", async (t) => {
-  const fakeSystem = await system.fakeSystem();
+  const fakeSystem = await loadFake(system);
   const port = portOf(t, system, await serveFake(t, fakeSystem), fakeSystem);
   const tell = async (workload: string, answer: Awaited<ReturnType<typeof port.over>>) => {
     const over: typeof port.over = async (text, ...more) =>

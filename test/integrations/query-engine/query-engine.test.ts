@@ -2,15 +2,15 @@
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import fc from "fast-check";
+import { fakeQueryEngine } from "../../../demo/fakes/query-engine/fake.ts";
+import type { FakeSystemAnswer, FakeSystemCall } from "../../../demo/fakes/system/fake.ts";
 import { check } from "../../../src/core/config/settings.ts";
 import type { EffectChange } from "../../../src/core/records/plan.ts";
 import { effects } from "../../../src/integrations/query-engine/effects.ts";
-import { fakeQueryEngine } from "../../../src/integrations/query-engine/fake.ts";
 import { queryOf } from "../../../src/integrations/query-engine/query.ts";
 import { settings } from "../../../src/integrations/query-engine/settings.ts";
 import { shapeOf } from "../../../src/integrations/query-engine/sql.ts";
 import { system } from "../../../src/integrations/query-engine/system.ts";
-import type { FakeSystemAnswer, FakeSystemCall } from "../../../src/integrations/system/fake.ts";
 import { queryEngineContract } from "../../contracts/query-engine.ts";
 import { refused } from "../../contracts/systems.ts";
 import { portOf, serveFake } from "../../support/serve-fake.ts";

@@ -1,6 +1,6 @@
 // Holds a real Trino to the contract that the fake passes.
 import { after } from "node:test";
-import { fakeQueryEngine } from "../../../src/integrations/query-engine/fake.ts";
+import { fakeQueryEngine } from "../../../demo/fakes/query-engine/fake.ts";
 import { system } from "../../../src/integrations/query-engine/system.ts";
 import { startTrino } from "../../cluster/company/trino.ts";
 import { queryEngineContract } from "../../contracts/query-engine.ts";

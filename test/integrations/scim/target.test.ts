@@ -1,8 +1,8 @@
 // Runs the access target contract on SCIM 2.0, plus tests specific to SCIM.
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
+import { fakeScim } from "../../../demo/fakes/scim/fake.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
-import { fakeScim } from "../../../src/integrations/scim/fake.ts";
 import { scim } from "../../../src/integrations/scim/index.ts";
 import type { ScimSettings } from "../../../src/integrations/scim/target.ts";
 import { accessTargetContract, signedIn, type TargetHarness } from "../../contracts/access-targets.ts";

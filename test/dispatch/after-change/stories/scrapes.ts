@@ -1,7 +1,8 @@
 // Gives the samples that Prometheus would scrape in a story, and a Prometheus that answers from them.
+
+import { compilePromql, type Labels } from "../../../../demo/fakes/prometheus/sample/promql.ts";
 import { emptyView } from "../../../../src/core/config/cluster-scope.ts";
 import type { Prometheus } from "../../../../src/integrations/prometheus/port.ts";
-import { compilePromql, type Labels } from "../../../../src/integrations/prometheus/sample/promql.ts";
 import { hashes, isReady, isRunning, type Pod } from "./kubelet.ts";
 import type { Rollout } from "./rollout.ts";
 import type { Answers, Metrics } from "./story.ts";

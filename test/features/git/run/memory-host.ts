@@ -2,8 +2,8 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import type { FakePullRequest, FakeRepository } from "../../../../demo/fakes/system/git/fake-repository.ts";
 import type { GitRepository, HostAnswer, PullRequest } from "../../../../src/core/ports/git.ts";
-import type { FakePullRequest, FakeRepository } from "../../../../src/integrations/system/git/fake-repository.ts";
 
 export const repositoryUrl = "https://git.example/acme/deploy";
 export const mergeWithinMs = 600_000;

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { after, type TestContext } from "node:test";
+import { FakeRepository } from "../../../../demo/fakes/system/git/fake-repository.ts";
 import { step } from "../../../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../../../src/approvals/lifecycle/open-request.ts";
 import type { Json, JsonObject } from "../../../../src/core/json/json.ts";
@@ -21,7 +22,6 @@ import { fingerprintOf } from "../../../../src/features/git/plan/fingerprint.ts"
 import { hashOf } from "../../../../src/features/git/run/approved.ts";
 import { trailerOf } from "../../../../src/features/git/run/message.ts";
 import { branchOf, progressOf, type Run, storedRequest, subjectOf } from "../../../../src/features/git/run/run.ts";
-import { FakeRepository } from "../../../../src/integrations/system/git/fake-repository.ts";
 import { ann, asker, ballot, ben, both, claim, context, everyone } from "../../../approvals/fixtures.ts";
 import { makeOpening, makePlan, makePolicy, makeRule, minute, ok, start } from "../../../approvals/make.ts";
 import { deploymentKind, requestId, silent, temporaryStore } from "../../../store/samples.ts";

@@ -1,11 +1,13 @@
 // Tests the topic `alerts` through the whole bot, with the fakes of Alertmanager and Prometheus.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { cronJob } from "../../../../demo/cluster/seed/workload.ts";
+import { fakeAlertmanager } from "../../../../demo/fakes/alertmanager/fake.ts";
+import { loadFake } from "../../../../demo/fakes/index.ts";
 import { putEndedJob } from "../../../../demo/quality/ended-job.ts";
 import { minuteMs } from "../../../../src/core/time/duration.ts";
 import { pollMs } from "../../../../src/features/watches/topics/alerts/poller.ts";
-import { fakeAlertmanager } from "../../../../src/integrations/alertmanager/fake.ts";
 import { prometheus } from "../../../../src/integrations/prometheus/index.ts";
 import { approve } from "../../../support/chat.ts";
 import { fireAt, lineOf, pressLabel, waitForPost } from "../../../support/incidents.ts";
@@ -28,7 +30,7 @@ async function start(t, { watch, samples = [], rules = [reads, silences], others
   const [api, secondApi, metrics] = await Promise.all([
     serveFake(t, { answer }, "nothing"),
     serveFake(t, { answer: (call) => second.fake.answer(call) }, "nothing"),
-    serveFake(t, await prometheus.fakeSystem(), "nothing"),
+    serveFake(t, await loadFake(prometheus), "nothing"),
   ]);
   const section = ({ url, ca }) => [{ url, allowPrivateNetwork: true, caFile: writeTemporaryFile(t, "ca.pem", ca) }];
   const alertmanager = (hasSecond ? [api, secondApi] : [api])
