@@ -1,5 +1,7 @@
 // Defines `Refusal`, the value for an expected "no" to a person. Faults are thrown instead.
+
 import { channel } from "node:diagnostics_channel";
+import type { Edits } from "./records/edit.ts";
 import type { RefusalCode } from "./refusal-codes.ts";
 
 /**
@@ -22,6 +24,8 @@ export interface Refusal {
   readonly choices?: readonly Choice[];
   /** Only the commit is refused. The change may still be made in another way. */
   readonly isOfCommit?: true;
+  /** The cluster leaves nothing to do, but the object's owner may still lack these. Only the planner sees them. */
+  readonly edits?: Edits;
   /** Nothing is wrong: the text was not exact, and `choices` are the commands that it may stand for, if any. */
   readonly isOffer?: true;
   /** Ways to fix the typed command, for code that lacks its text: parameter → new value, or null to leave it out. */

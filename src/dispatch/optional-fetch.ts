@@ -23,7 +23,8 @@ interface Planning extends Pick<PlanInput, "commandContext" | "digestKey"> {
 
 /** For any verb: a plan without a fetch is returned as it is. */
 export async function planWithOptionalFetch(deps: Deps, ports: Ports, planning: Planning): Promise<Plan | Refusal> {
-  const { invoked, commandContext, digestKey, isStep } = planning;
+  const { invoked, digestKey, isStep } = planning;
+  const commandContext = { ...planning.commandContext, ...(isStep && { isStep }) };
   const input = { action: invoked.action, args: invoked.args, commandContext, digestKey };
   const plan = await preparePlan(deps, ports, input);
   if (isRefusal(plan) || !objectChanges(plan.changes).some(({ awaits }) => awaits?.judge === fluxFetch.name))

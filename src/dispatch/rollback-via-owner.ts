@@ -60,13 +60,13 @@ export async function planTyped(planner: Planner, invoked: Invoked, occasion: Oc
  */
 async function ofWorkload(rollback: Rollback): Promise<Planned> {
   const { planner, invoked, occasion } = rollback;
-  const plan = await planOf(planner, invoked, withGit(occasion, "only"));
+  const plan = await planOf(planner, invoked, withOwner(occasion, "git"));
   const isCommit = isRefusal(plan) ? plan.isOfCommit === true : commitIn(plan.changes) !== undefined;
   if (!isCommit) return withoutCommit(rollback, plan);
   const committed = await toLastHealthy(rollback, plan);
   const prospect = await prospectIn(rollback, committed);
   if (!isRefusal(prospect) && prospect.burden === null) return committed;
-  const direct = withGit(occasion, "never");
+  const direct = withOwner(occasion, "cluster");
   const other = await withoutCommit({ ...rollback, occasion: direct }, await planOf(planner, invoked, direct));
   if (!isRefusal(prospect)) {
     const otherwise = await prospectIn(rollback, other);
@@ -86,12 +86,12 @@ async function toLastHealthy({ planner, invoked: typed, occasion }: Rollback, pl
   if (to === undefined) return { invoked: typed, plan };
   const invocation = { ...typed.invocation, args: { ...typed.invocation.args, to: String(to) } };
   const invoked = { ...typed, args: { ...(typed.args as object), to }, invocation };
-  return { invoked, plan: await planOf(planner, invoked, withGit(occasion, "only")) };
+  return { invoked, plan: await planOf(planner, invoked, withOwner(occasion, "git")) };
 }
 
-const withGit = (occasion: Occasion, git: "only" | "never"): Occasion => ({
+const withOwner = (occasion: Occasion, owner: "git" | "cluster"): Occasion => ({
   ...occasion,
-  commandContext: { ...occasion.commandContext, git },
+  commandContext: { ...occasion.commandContext, owner },
 });
 
 async function withoutCommit(rollback: Rollback, plan: Plan | Refusal): Promise<Planned> {

@@ -6,6 +6,7 @@ import { draft, formatObjectInProse, jsonPatch, strategicMerge } from "../../cha
 import { rolloutOf } from "../../changes/drafts/rollout.ts";
 import { at, type Json, listAt, mapAt } from "../../core/json/json.ts";
 import { exactName, fieldManager, fullName, type KubeObject, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
+import { podSpecPath } from "../../core/records/edit.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
 import { type Draft, objectChanges } from "../../core/records/plan.ts";
 import { onlyTemplateNote } from "../../core/records/restored.ts";
@@ -29,6 +30,7 @@ import { isSameNormalized, normalizeObject } from "../../kubernetes/normalise.ts
 import { markFailedInHelm } from "../helm/releases/failed-templates.ts";
 import { checkRolledOut, redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { undo } from "../rollouts/undo.ts";
+import { editsToRevision } from "./edits/to-revision.ts";
 import { patchWorkloads } from "./rights/access.ts";
 import { listMarkedRevisions } from "./workloads/bad-revisions.ts";
 import { templateFacts } from "./workloads/template-facts.ts";
@@ -54,6 +56,7 @@ export const rollback = defineChange({
   stops: true,
   schema: 1,
   access: [...patchWorkloads, patchRollouts],
+  edits: podSpecPath,
   summary: "Roll back to an earlier revision",
   examples: [
     "rollback checkout",
@@ -115,6 +118,7 @@ export const rollback = defineChange({
     return draft({
       title: `Roll back ${formatObjectInProse(live.ref)}${from} to ${wanted.revision} (${wanted.images.map(shortImage).join(", ")})`,
       changes: [changeTo(live, wanted)],
+      edits: editsToRevision(live, wanted, commandContext.declared),
       goals: read.goals,
       restores: { object: live.ref, revision: wanted.revision, name: wanted.name, template: wanted.template },
       undo:

@@ -6,6 +6,7 @@ import { digestOf, shortDigest } from "../../core/json/digest.ts";
 import { type JsonObject, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fieldManager, fullName, type KubeObject, labelsOf, pathOf } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
+import { type Edits, replicasPath } from "../../core/records/edit.ts";
 import type { Bound } from "../../core/records/object-change.ts";
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -40,6 +41,7 @@ export const scale = defineChange({
   stops: false,
   schema: 1,
   access: [...patchScales, patchRollouts],
+  edits: replicasPath,
   summary: "Set the number of replicas",
   examples: ["scale checkout 5", "scale shop/sts/cart 3 because of the sale"],
   params: {
@@ -59,23 +61,28 @@ export const scale = defineChange({
     if (isRefusal(scaleObject)) return scaleObject;
     return scaleObject === null ? gone(live.ref) : { live, scale: scaleObject };
   },
-  decide: ({ live, scale: current }, args, { isAhead }) => {
+  decide: ({ live, scale: current }, args, { isAhead, declared }) => {
     const now = numberAt(current, 0, "spec", "replicas");
     // A migration to a Rollout ends with the removal of the Deployment's own pods.
     const redirect = now > 0 && args.replicas === 0 ? null : redirectToRollout(live, "scale", String(args.replicas));
     if (redirect !== null) return redirect;
-    if (now === args.replicas && isAhead !== true) {
-      return refuse(
-        "already-so",
-        `${fullName(live.ref)} already has ${counted(now, "replica")}.`,
-        `Are they ready? \`/ops status ${fullName(live.ref)}\``,
-      );
+    // An owner that names no replicas leaves them as they are.
+    const from = numberAt(declared?.object, now, "spec", "replicas");
+    const most = Math.max(from, now);
+    const whole = withPodTemplate(live);
+    const risks = [...ownerFacts(whole, { from: most, to: args.replicas }), ...lostClaims(live, args.replicas < most)];
+    const edits: Edits = { object: live.ref, fields: [{ path: replicasPath, before: from, after: args.replicas }] };
+    // Replicas that an autoscaler sets belong to no other owner.
+    const forOwner = risks.some(({ kind }) => kind === "autoscaler-owns") && declared === undefined ? {} : { edits };
+    if (now === args.replicas && from === now && isAhead !== true) {
+      const name = fullName(live.ref);
+      const hint = `Are they ready? \`/ops status ${name}\``;
+      return { ...refuse("already-so", `${name} already has ${counted(now, "replica")}.`, hint), ...forOwner };
     }
     const body: JsonObject = { spec: { replicas: args.replicas } };
-    const whole = withPodTemplate(live);
     const bound = now === 0 ? { bound: templateOf(whole) } : {};
     const usual = draft({
-      title: `Scale ${formatObjectInProse(live.ref)} from ${now} to ${counted(args.replicas, "replica")}`,
+      title: `Scale ${formatObjectInProse(live.ref)} from ${from} to ${counted(args.replicas, "replica")}`,
       changes: [
         {
           kind: "object",
@@ -94,13 +101,14 @@ export const scale = defineChange({
           ...bound,
         },
       ],
+      ...forOwner,
       goals: [{ kind: "replicas", object: live.ref, replicas: args.replicas }],
       undo: {
         kind: "command",
-        invocation: { verb: "scale", args: { target: fullName(live.ref), replicas: String(now) } },
-        says: `Scale back to ${now}`,
+        invocation: { verb: "scale", args: { target: fullName(live.ref), replicas: String(from) } },
+        says: `Scale back to ${from}`,
       },
-      risks: [...ownerFacts(whole, { from: now, to: args.replicas }), ...lostClaims(live, args.replicas < now)],
+      risks,
       // The Scale in the plan has no owner references.
       notes: controllerNotes(live.object, "update"),
       observations: observationsOf(live.neighbours),

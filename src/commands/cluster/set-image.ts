@@ -1,21 +1,22 @@
 // `set image`: changes the images of a workload's containers, as `kubectl set image` does.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
-import { draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";
-import { rolloutOf } from "../../changes/drafts/rollout.ts";
-import { listAt, textAt } from "../../core/json/json.ts";
+import { formatObjectInProse } from "../../changes/drafts/change.ts";
+import { textAt } from "../../core/json/json.ts";
+import { containerEntries } from "../../core/kube/containers.ts";
 import { exactName, fullName, type KubeObject } from "../../core/kube/kube.ts";
 import type { PastChange } from "../../core/ports/past-changes.ts";
+import { type Edit, itemName, podSpecPath } from "../../core/records/edit.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { rest, target } from "../../core/verbs/params.ts";
 import { undoIfWorseFlag } from "../../core/verbs/undo-if-worse.ts";
-import { isRollout } from "../../kubernetes/live/rollouts.ts";
+import { valueAt } from "../../kubernetes/edits.ts";
 import { readWithRollouts, type WorkloadWithRollouts } from "../../kubernetes/live/workload-ref.ts";
 import { markFailedInHelm } from "../helm/releases/failed-templates.ts";
-import { type Container, holderFacts, holderOf, imagePatchOf } from "../rollouts/argo/template.ts";
-import { checkRolledOut } from "../rollouts/argo/use-rollout.ts";
+import { holderOf } from "../rollouts/argo/template.ts";
+import { editDraft } from "./edits/draft.ts";
 import { patchWorkloads } from "./rights/access.ts";
 import { badImageRisks } from "./workloads/bad-images.ts";
 import { checkRevisionNotBad, listMarkedRevisions } from "./workloads/bad-revisions.ts";
@@ -30,6 +31,7 @@ export const setImage = defineChange({
   stops: false,
   schema: 1,
   access: [...patchWorkloads, patchRollouts],
+  edits: podSpecPath,
   summary: "Change container images",
   examples: [
     "set image checkout app=registry.example.com/checkout:1.8.3",
@@ -54,69 +56,56 @@ export const setImage = defineChange({
     if (isRefusal(revisions)) return revisions;
     return checkRevisionNotBad(live, await markFailedInHelm(ports, live, revisions)) ?? seen;
   },
-  decide: (live, args) => {
+  decide: (live, args, context) => {
     const name = fullName(live.ref);
     const holder = holderOf(live);
     if (isRefusal(holder)) return holder;
     const wanted = imagesOf(args.images, { containers: containersOf(holder.object), name });
     if (isRefusal(wanted)) return wanted;
-    const changed = wanted.filter((one) => one.image !== imageNow(holder.object, one));
-    if (changed.length === 0)
-      return (
-        checkRolledOut(live) ??
-        refuse(
-          "already-so",
-          `${name} already runs ${wanted.map((one) => one.image).join(", ")}.`,
-          `Its health: \`/ops status ${name}\``,
-        )
-      );
-    const spec: Record<string, { name: string; image: string }[]> = {};
-    for (const { list, name: container, image } of changed)
-      spec[list] = [...(spec[list] ?? []), { name: container, image }];
-    // The planner follows each Rollout whose template changes.
-    const read = isRollout(live.ref) ? { goals: [], notes: [] } : rolloutOf(live.object, live.ref);
-    const facts = holderFacts(live, holder);
-    const back = changed.map((one) => `${one.name}=${imageNow(holder.object, one)}`).join(" ");
-    return draft({
-      title: `Set ${changed.map((one) => `${one.name} to ${one.image}`).join(", ")} in ${formatObjectInProse(live.ref)}`,
-      changes: [
-        isRollout(holder.ref) ? imagePatchOf(holder, changed) : patchOf(holder, { spec: { template: { spec } } }),
-      ],
-      goals: read.goals,
-      undo: {
-        kind: "command",
-        invocation: { verb: "set image", args: { target: name, images: back } },
-        says: `Set ${back} again`,
+    const planned = editDraft(
+      {
+        live,
+        holder,
+        wanted: wanted.map(({ list, name, image }) => ({
+          path: [...podSpecPath, list, { name }, "image"],
+          after: image,
+        })),
+        title: (edits) => `Set ${formatImages(edits, " to ").join(", ")} in ${formatObjectInProse(live.ref)}`,
+        risks: (edits) =>
+          badImageRisks(
+            holder.ref,
+            edits.map(({ after }) => String(after)),
+            live.past ?? [],
+          ),
+        undo: (inverse) => {
+          const images = formatImages(inverse, "=").join(" ");
+          return { invocation: { verb: "set image", args: { target: name, images } }, says: `Set ${images} again` };
+        },
+        alreadySo: `${name} already runs ${wanted.map((one) => one.image).join(", ")}.`,
       },
-      ...facts,
-      risks: [
-        ...badImageRisks(
-          holder.ref,
-          changed.map(({ image }) => image),
-          live.past ?? [],
-        ),
-        ...facts.risks,
-      ],
-      notes: [...read.notes, ...facts.notes],
-      ...(holder === live
-        ? {}
-        : { alsoDecidedAs: { verb: "set image", args: { target: exactName(holder.ref), images: args.images } } }),
-    });
+      context,
+    );
+    if (isRefusal(planned) || holder === live) return planned;
+    const onHolder = { target: exactName(holder.ref), images: args.images };
+    return { ...planned, alsoDecidedAs: { verb: "set image", args: onHolder } };
   },
 });
 
-function containersOf(object: KubeObject): readonly Container[] {
-  return (["containers", "initContainers"] as const).flatMap((list) =>
-    listAt(object, "spec", "template", "spec", list).map((one) => ({
-      list,
-      name: textAt(one, "name"),
-      image: textAt(one, "image"),
-    })),
-  );
+const formatImages = (edits: readonly Edit[], between: string): readonly string[] =>
+  edits.map(({ path, after }) => `${itemName(path)}${between}${after ?? ""}`);
+
+interface Container {
+  readonly list: "containers" | "initContainers";
+  readonly name: string;
+  readonly image: string;
 }
 
-function imageNow(object: KubeObject, wanted: Container): string {
-  return containersOf(object).find((one) => one.list === wanted.list && one.name === wanted.name)?.image ?? "";
+function containersOf(object: KubeObject): readonly Container[] {
+  return containerEntries(valueAt(object, podSpecPath), "app-first").map(({ list, container }) => ({
+    list,
+    name: textAt(container, "name"),
+    image: textAt(container, "image"),
+  }));
 }
 
 /** A tag, or a digest of 64 hex digits, or both (distribution/reference). */

@@ -3,6 +3,7 @@
 import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { exactName, fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Ports } from "../../core/ports/index.ts";
+import { podSpecPath } from "../../core/records/edit.ts";
 import { formatReleaseArgs } from "../../core/records/helm.ts";
 import { allObjectChanges, type Change, type Draft, type PlannedChange } from "../../core/records/plan.ts";
 import { environmentBefore, promotionVerb } from "../../core/records/promotion.ts";
@@ -29,6 +30,7 @@ export const promotion = defineChange({
   stops: false,
   schema: 1,
   access: setImage.access ?? [],
+  edits: podSpecPath,
   summary: "Promote the images that run in the environment before",
   examples: [
     "promote checkout to production",

@@ -7,6 +7,7 @@ import { numberAt } from "../../core/json/json.ts";
 import { exactName, fullName } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import { enginesIn } from "../../core/ports/systems.ts";
+import { replicasPath } from "../../core/records/edit.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineChange } from "../../core/verbs/action.ts";
@@ -26,6 +27,7 @@ export const resize = defineChange({
   stops: false,
   schema: 1,
   access: [...patchScales, patchRollouts],
+  edits: replicasPath,
   summary: "Set the number of workers, and show what they cost",
   examples: ["resize query-cluster to 6 because the queue is long", "resize data/etl to 4"],
   params: { target: scale.params.target, replicas: withKeyword("to", scale.params.replicas) },
@@ -51,7 +53,8 @@ export const resize = defineChange({
       scale.decide(workload, { ...args, undoIfWorse: false }, commandContext);
     if (isRefusal(scaled)) return scaled;
     const { ref } = workload.live;
-    const [from, to] = [numberAt(workload.scale, 0, "spec", "replicas"), args.replicas];
+    const now = numberAt(workload.scale, 0, "spec", "replicas");
+    const [from, to] = [numberAt(commandContext.declared?.object, now, "spec", "replicas"), args.replicas];
     const cost = costOf(template, [from, to], prices);
     return {
       ...scaled,
@@ -61,7 +64,7 @@ export const resize = defineChange({
         invocation: { verb: "resize", args: { target: fullName(ref), replicas: String(from) } },
         says: `Resize back to ${from}${isEngine && from < to ? ", which can end running queries" : ""}`,
       },
-      risks: [...scaled.risks, ...(isEngine && to < from ? [endsQueries(load, to, fullName(ref))] : [])],
+      risks: [...scaled.risks, ...(isEngine && to < Math.max(from, now) ? [endsQueries(load, to, fullName(ref))] : [])],
       highlights: [...costLines(cost, commandContext), ...loadLine(load)],
       alsoDecidedAs: { verb: scale.name, args: { target: exactName(ref), replicas: String(to) } },
     };

@@ -14,17 +14,20 @@ import { badRevisionRisks } from "../../changes/drafts/bad-revision.ts";
 import { draft, formatObjectInProse, jsonPatch, patchOf } from "../../changes/drafts/change.ts";
 import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
+import { podSpecPath } from "../../core/records/edit.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
 import { onlyTemplateNote } from "../../core/records/restored.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { flagOf, target, wholeNumber } from "../../core/verbs/params.ts";
 import { rolloutHash, rolloutState } from "../../kubernetes/argo-rollout.ts";
+import { isApplied } from "../../kubernetes/edits.ts";
 import { undoTarget } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { oneRollout } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import { editsToRevision } from "../cluster/edits/to-revision.ts";
 import { patchDeployments } from "../cluster/rights/access.ts";
 import { listMarkedRevisions } from "../cluster/workloads/bad-revisions.ts";
 import { holderFacts, holderOf } from "./argo/template.ts";
@@ -45,6 +48,7 @@ export const undo = defineChange({
   stops: true,
   schema: 1,
   access: [patchRollouts, ...patchDeployments],
+  edits: podSpecPath,
   summary: "Return a Rollout to an earlier revision",
   examples: ["undo recommender", "undo recommender --to 1"],
   params: { target: target(oneRollout), to: flagOf(revision, wholeNumber(revision)) },
@@ -76,9 +80,14 @@ export const undo = defineChange({
       );
     const isStable = hash === textAt(live.object, "status", "stableRS");
     const facts = holderFacts(live, holder);
+    const edits = editsToRevision(holder, wanted, commandContext.declared);
+    // A ReplicaSet has defaults that a Rollout's own template lacks. Those that the running one has too are no edits.
+    const running = { spec: { template: revisions.at(-1)?.template ?? {} } };
+    const fields = edits.fields.filter((edit) => edit.before !== undefined || !isApplied(running, edit));
     return draft({
       title: `Roll back ${formatObjectInProse(live.ref)} from revision ${now.revision} to ${wanted.revision} (${wanted.images.map(shortImage).join(", ")})`,
       changes: [changeTo(holder, wanted.template)],
+      edits: { ...edits, fields },
       goals: [goalOf(live, { after: "undo", hash, from: now.hash, images: wanted.images })],
       restores: { object: holder.ref, revision: wanted.revision, name: wanted.name, template: wanted.template },
       undo: {

@@ -11,9 +11,9 @@ import type { Health } from "./health.ts";
 import type { Identity } from "./identity.ts";
 import type { Manifests } from "./manifests.ts";
 import type { OnCall } from "./on-call.ts";
+import type { Owner } from "./owner.ts";
 import type { PastChanges } from "./past-changes.ts";
 import type { People } from "./people.ts";
-import type { PlanRoute } from "./plan-route.ts";
 import type { PolicyFile } from "./policy-file.ts";
 import type { AuditView, Catalogue, PolicyView, Requests } from "./requests.ts";
 import type { Systems } from "./systems.ts";
@@ -39,6 +39,6 @@ export interface Ports {
   readonly health: Health;
   readonly systems: Systems;
   readonly prices: PriceList;
-  /** For the planner, not for verbs. Absent: every change is direct. */
-  readonly planRoute?: PlanRoute;
+  /** For the planner, not for verbs. Absent: no change is a commit. */
+  readonly gitOwner?: Owner;
 }

@@ -10,6 +10,7 @@ import type { PlannedAccess } from "./access.ts";
 import type { PlannedUndo } from "./auto-undo.ts";
 import type { Commit, TriggeredBy } from "./ci.ts";
 import type { PlannedDrill } from "./drill.ts";
+import type { Edits } from "./edit.ts";
 import { type CommitChange, committedObjects, type Delivery } from "./git.ts";
 import type { HaltSetting } from "./halt.ts";
 import type { ReleaseChange } from "./helm.ts";
@@ -170,6 +171,8 @@ export interface Draft {
   /** One sentence in the imperative: "Roll back checkout in shop from revision 42 to 41". */
   readonly title: string;
   readonly changes: readonly Change[];
+  /** What the one change is for. The object's owner may plan these in its place. A finished plan does not keep them. */
+  readonly edits?: Edits;
   readonly goals: readonly Goal[];
   readonly undo: Undo;
   /** Risk facts that only the verb can know (an HPA will override, a GitOps owner will revert, …). */

@@ -3,6 +3,7 @@
 import type { Message } from "../messages/message.ts";
 import type { Ports } from "../ports/index.ts";
 import type { FieldOption, Form } from "../ports/surface.ts";
+import type { FieldPath } from "../records/edit.ts";
 import type { Draft } from "../records/plan.ts";
 import type { Refusal } from "../refusal.ts";
 import type { CommandContext, SystemPlace, TypedArgs } from "./context.ts";
@@ -75,6 +76,8 @@ export interface ChangeAction<P extends Params, N extends PortName, F> extends A
    * `countersign rbac` binds them to the verb's approved group. None: it writes to no cluster.
    */
   readonly access?: readonly AccessRule[];
+  /** For a verb that returns edits, and so works with every owner: the part of the object that they lie in. */
+  readonly edits?: FieldPath;
   readonly observe: (ports: Pick<Ports, N>, args: ArgsOf<P>, context: CommandContext) => Promise<F | Refusal>;
   /**
    * Pure: the same facts, arguments and request time give the same draft. No verb writes by itself. Dispatch sends the
@@ -158,6 +161,7 @@ export interface AnyAction extends VerbTraits {
   readonly needs: readonly PortName[];
   readonly schema?: number;
   readonly access?: readonly AccessRule[];
+  readonly edits?: FieldPath;
   readonly typedOnly?: true;
   readonly documentForm?: Omit<OwnForm, "text">;
   looksAt?(ports: Partial<Ports>, args: unknown): Promise<readonly (Target | SystemPlace)[] | Refusal>;

@@ -3,6 +3,7 @@
 import type { RequestId } from "../ids.ts";
 import type { Person } from "../person.ts";
 import type { ChatMessage } from "../ports/incident-channels.ts";
+import type { Declared } from "../records/edit.ts";
 import type { Incident } from "../records/incident.ts";
 import type { Change } from "../records/plan.ts";
 import type { Restores } from "../records/restored.ts";
@@ -33,8 +34,12 @@ export interface CommandContext {
   readonly approvedLengthMs?: number | undefined;
   /** Why a Flux sync must not fetch its source. */
   readonly withoutFetch?: string;
-  /** For a caller that tries the other ways itself: a commit or its refusal, or no commit at all. */
-  readonly git?: "only" | "never";
+  /** For a caller that tries the other ways itself: only this owner is asked to plan the verb's edits. */
+  readonly owner?: "cluster" | "git" | "helm";
+  /** The edited object as its owner has it. The verb takes these values as the present ones. */
+  readonly declared?: Declared;
+  /** The change is a step of a runbook or a schedule. */
+  readonly isStep?: true;
   /** The revision that a typed rollback meant, where the workload's owner carries it out. */
   readonly restores?: Restores;
   /** The plan only previews a later step, so the current state may not hold by then. */

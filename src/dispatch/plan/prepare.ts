@@ -7,6 +7,7 @@ import { systemKey } from "../../changes/effect.ts";
 import { changeView } from "../../changes/view.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import type { Ports } from "../../core/ports/index.ts";
+import type { DryRunDraft } from "../../core/ports/owner.ts";
 import { noSpans } from "../../core/ports/spans.ts";
 import { undoIfWorseParam } from "../../core/records/auto-undo.ts";
 import { commitIn } from "../../core/records/git.ts";
@@ -14,6 +15,7 @@ import { membershipIn } from "../../core/records/membership.ts";
 import { type Draft, effectChanges, objectChanges, type Plan, type PlannedChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
+import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
 import { askOwners } from "./owners.ts";
 import { planDigest } from "./plan-digest.ts";
@@ -22,6 +24,7 @@ import { stayingNotes, withoutPodCounts, withoutSparedBudgets } from "./pods-tha
 import { noSuchCluster, previewAll } from "./preview.ts";
 import { ReadsOnce } from "./reads-once.ts";
 import { withRestoration } from "./restoration.ts";
+import { routeEdits } from "./route-edits.ts";
 import { throughRollouts } from "./through-rollouts.ts";
 import { checkMayCreateToken } from "./token-right.ts";
 import { typedObjectsOf } from "./typed-objects.ts";
@@ -41,29 +44,44 @@ export function preparePlan(deps: Planning, given: Ports, input: PlanInput): Pro
   const about = { "countersign.verb": input.action.name };
   return (deps.spans ?? noSpans).within({ name: "plan", request: null, about }, async () => {
     const plan = await planOf(deps, ports, input);
-    if (isRefusal(plan) || (input.args as Readonly<Record<string, unknown>>)[undoIfWorseParam] !== true) return plan;
+    if (isRefusal(plan) || (input.args as Readonly<Record<string, unknown>>)[undoIfWorseParam] !== true)
+      return withoutEdits(plan);
     const { config, effects } = deps;
-    return withUndo({ config, effects, ports, plan: (seen, undo) => planOf(deps, seen, undo) }, input, plan);
+    return withoutEdits(
+      await withUndo({ config, effects, ports, plan: (seen, undo) => planOf(deps, seen, undo) }, input, plan),
+    );
   });
 }
 
-async function planOf(deps: Planning, ports: Ports, input: PlanInput): Promise<Plan | Refusal> {
-  const { action, args, commandContext } = input;
+/** Plans and refusals are stored and logged, and edits may hold secrets. */
+function withoutEdits(planned: Plan | Refusal): Plan | Refusal {
+  const { edits, ...rest } = planned;
+  return edits === undefined ? planned : rest;
+}
+
+async function observeAndDecide(ports: Ports, { action, args, commandContext }: PlanInput): Promise<Draft | Refusal> {
   if (action.observe === undefined || action.decide === undefined) throw new Error(`${action.name} makes no plan`);
   const facts = await action.observe(pickPorts(ports, action.needs), args, commandContext);
-  if (isRefusal(facts)) return facts;
-  const decided = action.decide(facts, args, commandContext);
+  return isRefusal(facts) ? facts : action.decide(facts, args, commandContext);
+}
+
+async function planDirectly({ config }: Planning, ports: Ports, input: PlanInput): Promise<DryRunDraft | Refusal> {
+  const { approved } = input.commandContext;
+  const decided = await observeAndDecide(ports, input);
   if (isRefusal(decided)) return decided;
-  const previewed = await previewAll(
-    { config: deps.config, clusters: ports.clusters, isApproved: commandContext.approved !== undefined },
-    decided.changes.map((one) => asApproved(one, commandContext.approved)),
+  const changes = await previewAll(
+    { config, clusters: ports.clusters, isApproved: approved !== undefined },
+    decided.changes.map((one) => asApproved(one, approved)),
   );
-  if (isRefusal(previewed)) return previewed;
-  const followed = await throughRollouts(ports.clusters, decided, previewed);
-  if (isRefusal(followed)) return followed;
-  const direct = { draft: followed, changes: previewed };
-  const about = { intent: action.intent, clusters: ports.clusters, commandContext, digestKey: input.digestKey };
-  const routed = (await ports.planRoute?.({ ...direct, ...about })) ?? direct;
+  if (isRefusal(changes)) return changes;
+  const draft = await throughRollouts(ports.clusters, decided, changes);
+  return isRefusal(draft) ? draft : { draft, changes };
+}
+
+async function planOf(deps: Planning, ports: Ports, input: PlanInput): Promise<Plan | Refusal> {
+  const { action, commandContext } = input;
+  const decide = (context: CommandContext) => observeAndDecide(ports, { ...input, commandContext: context });
+  const routed = await routeEdits(ports, { ...input, decide }, await planDirectly(deps, ports, input));
   if (isRefusal(routed)) return routed;
   const { draft, changes } = routed;
   const ownerNotes = await askOwners(ports.clusters, { changes, risks: draft.risks }, commandContext);

@@ -1,6 +1,6 @@
 // Makes a change by a commit where an app takes the object from a configured repository.
 
-import type { PlanRoute } from "../../core/ports/plan-route.ts";
+import type { Owner } from "../../core/ports/owner.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { checkOwnRight } from "./plan/own-right.ts";
 import { closeLater, closePullRequest } from "./run/close.ts";
@@ -9,9 +9,9 @@ export const gitFeature: Feature = {
   name: "git",
   ports: ({ deps }) => {
     // The planner is loaded only where a repository is configured.
-    const planRoute: PlanRoute = async (input) =>
-      deps.systems.repositories().length === 0 ? input : (await import("./plan/route.ts")).routeViaGit(deps, input);
-    return () => ({ planRoute });
+    const gitOwner: Owner = async (input) =>
+      deps.systems.repositories().length === 0 ? null : (await import("./plan/route.ts")).routeViaGit(deps, input);
+    return () => ({ gitOwner });
   },
   checkStart: checkOwnRight,
   changes: { commit: async (...step) => (await import("./run/commit.ts")).makeCommit(...step) },

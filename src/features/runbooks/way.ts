@@ -4,6 +4,7 @@
 import { draft } from "../../changes/drafts/change.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
+import { replicasPath, startsWith } from "../../core/records/edit.ts";
 import { type Delivery, ownerRisks } from "../../core/records/git.ts";
 import { changedObjects, objectChanges, type Plan } from "../../core/records/plan.ts";
 import type { ApprovedStep } from "../../core/records/planned-runbook.ts";
@@ -68,16 +69,24 @@ export async function wayWithoutPlan(
 
 /** Asks about a change that changes nothing, which takes no call to the Git host. */
 async function deliveryOf(context: WayContext, { invoked, ports }: StepInvoked, { changes: planned, risks }: Changing) {
-  const changes = objectChanges(planned).map((change) => ({ ...change, after: change.before }));
-  const routed = await ports.planRoute?.({
+  const [change, more] = objectChanges(planned).map((one) => ({ ...one, after: one.before }));
+  const { edits: path } = invoked.action;
+  if (path === undefined || change === undefined || more !== undefined) return undefined;
+  if (startsWith(path, replicasPath) && risks.some(({ kind }) => kind === "autoscaler-owns")) return undefined;
+  const changes = [change];
+  const direct = {
     draft: draft({ title: "", changes, goals: [], undo: { kind: "none", because: "" }, risks }),
     changes,
-    intent: invoked.action.intent,
+  };
+  const routed = await ports.gitOwner?.({
+    edits: { object: change.object, fields: [{ path, before: undefined, after: undefined }] },
+    direct,
+    decideFrom: async () => direct,
     clusters: ports.clusters,
     commandContext: ahead(context),
     digestKey: "rehearsal",
   });
-  return routed === undefined || isRefusal(routed) ? undefined : routed.draft.byCommit;
+  return !routed || isRefusal(routed) ? undefined : routed.draft.byCommit;
 }
 
 export const risksOnWay = (risks: readonly RiskFact[], way: Way | undefined): readonly RiskFact[] =>

@@ -80,7 +80,7 @@ function failedByBot({ template }: Revision, past: readonly PastChange[]): strin
 }
 
 /** Whether anybody rolled it back: the next revision restored a template that is older than this one. */
-function isRolledBack(one: Revision, all: readonly Revision[]): boolean {
+export function isRolledBack(one: Revision, all: readonly Revision[]): boolean {
   const next = all.find((other) => numbersOf(other).includes(one.revision + 1));
   if (next === undefined) return false;
   // A ControllerRevision keeps no former numbers.

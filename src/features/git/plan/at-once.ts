@@ -5,7 +5,7 @@ import { at, type Json, mapAt } from "../../../core/json/json.ts";
 import { exactName } from "../../../core/kube/kube.ts";
 import { roleOf } from "../../../core/kube/role.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
-import type { DryRunDraft, RouteInput } from "../../../core/ports/plan-route.ts";
+import type { DryRunDraft, OwnerInput } from "../../../core/ports/owner.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { formatDuration, hourMs } from "../../../core/time/duration.ts";
@@ -22,7 +22,7 @@ interface Planned extends PlannedCommit {
   readonly app: App;
 }
 
-export async function atOnce(input: RouteInput, planned: Planned): Promise<DryRunDraft | Refusal> {
+export async function atOnce(input: OwnerInput & DryRunDraft, planned: Planned): Promise<DryRunDraft | Refusal> {
   const { app, change: commit, mergeWithinMs } = planned;
   if (commit.apps.length > 1)
     return refuse("unsupported-strategy", "--now suspends one app, and this commit reaches several.", "");

@@ -3,7 +3,7 @@
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
 import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
-import type { RouteInput } from "../../../core/ports/plan-route.ts";
+import type { OwnerInput } from "../../../core/ports/owner.ts";
 import type { RenderJob } from "../../../core/ports/rendering.ts";
 import type { CommitChange } from "../../../core/records/git.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
@@ -19,7 +19,7 @@ import type { Branch, Followed } from "./follows.ts";
 import { isSecret, liveChange, type RenderedChange } from "./objects.ts";
 import { waitingFor } from "./waiting.ts";
 
-export interface Wanted extends Pick<RouteInput, "clusters" | "commandContext" | "digestKey"> {
+export interface Wanted extends Pick<OwnerInput, "clusters" | "commandContext" | "digestKey"> {
   readonly cluster: Cluster;
   /** What the verb would send. */
   readonly direct: PreviewedChange;

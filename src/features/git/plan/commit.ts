@@ -4,20 +4,22 @@ import { riskFactsOf } from "../../../approvals/risks/risks.ts";
 import { digestOf } from "../../../core/json/digest.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { RiskFact } from "../../../core/policy/risk.ts";
+import type { Edit } from "../../../core/records/edit.ts";
 import { type CommitChange, commitIn } from "../../../core/records/git.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { clustersAs } from "../../../dispatch/execute/context.ts";
+import { isScalar } from "../../../kubernetes/edits.ts";
 import { clusterOf } from "../../../kubernetes/live/live.ts";
 import { locate } from "../locate/locate.ts";
+import type { WantedField } from "../locate/wanted.ts";
 import { type App, readFollowers } from "./apps.ts";
 import { changeOf, type Found, isSyncedByBot, type Wanted } from "./change.ts";
 import { branchOf, followedBy, isOnBranch } from "./follows.ts";
 import { ownSync } from "./own-sync.ts";
 import { sameAsOf } from "./same-as.ts";
 import { withTrees } from "./trees.ts";
-import { wantedFields } from "./wanted-fields.ts";
 
 export interface PlannedCommit {
   readonly change: CommitChange;
@@ -26,9 +28,9 @@ export interface PlannedCommit {
   readonly risks: readonly RiskFact[];
 }
 
-export async function planCommit(deps: Deps, wanted: Wanted): Promise<PlannedCommit | Refusal> {
+export async function planCommit(deps: Deps, wanted: Wanted, edits: readonly Edit[]): Promise<PlannedCommit | Refusal> {
   const { app, direct, source } = wanted;
-  const fields = wantedFields(direct);
+  const fields = wantedFields(edits);
   if (isRefusal(fields)) return fields;
   const asked = digestOf(fields.map(({ path, value }) => [path, value]));
   // By now "the previous revision" may be the one that was to be left.
@@ -71,6 +73,19 @@ export async function planCommit(deps: Deps, wanted: Wanted): Promise<PlannedCom
     const sameAs = sameAsOf(change, { syncs, isAtPlace: places.length > 0 }, wanted.clusters);
     return { change: { ...change, asked, sameAs }, mergeWithinMs: settings.mergeWithinMs, risks: riskFactsOf(syncs) };
   });
+}
+
+function wantedFields(edits: readonly Edit[]): readonly WantedField[] | Refusal {
+  const hint = "Revert the commit in Git.";
+  if (edits.length === 0) return refuse("unsupported-strategy", "Only labels or annotations of the pods differ.", hint);
+  const fields: WantedField[] = [];
+  for (const { path, before, after } of edits) {
+    const field = path.map((step) => (typeof step === "object" ? step.name : step)).join(".");
+    if (!isScalar(before) || !isScalar(after))
+      return refuse("unsupported-strategy", `The bot commits changed values, and ${field} is added or removed.`, hint);
+    fields.push({ path, live: before, value: after });
+  }
+  return fields;
 }
 
 async function ownSyncs(

@@ -2,7 +2,7 @@
 
 import { rolloutOf } from "../../../changes/drafts/rollout.ts";
 import { fullName } from "../../../core/kube/kube.ts";
-import type { DryRunDraft } from "../../../core/ports/plan-route.ts";
+import type { DryRunDraft } from "../../../core/ports/owner.ts";
 import { type Delivery, ownerRisks } from "../../../core/records/git.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import type { Draft, Goal } from "../../../core/records/plan.ts";

@@ -1,16 +1,18 @@
-// Decides whether a verb's change of a workload becomes a commit, and plans that commit.
+// Decides whether a verb's edits become a commit, and plans that commit.
 
 import { listAt, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
-import type { DryRunDraft, RouteInput } from "../../../core/ports/plan-route.ts";
+import type { DryRunDraft, OwnerInput } from "../../../core/ports/owner.ts";
+import { type Edits, replicasPath, startsWith } from "../../../core/records/edit.ts";
 import { commitIn } from "../../../core/records/git.ts";
-import type { PreviewedChange } from "../../../core/records/object-change.ts";
+import { objectChanges } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { pastChangesPort } from "../../../dispatch/request/past-changes.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
+import { isApplied } from "../../../kubernetes/edits.ts";
 import { isSuspended, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { readLive } from "../../../kubernetes/live/live.ts";
 import { suspendCommand } from "../../../kubernetes/live/suspension.ts";
@@ -20,68 +22,56 @@ import { planCommit } from "./commit.ts";
 import { asCommitted, commitDraft } from "./draft.ts";
 import { followedBy, reaches } from "./follows.ts";
 
-export async function routeViaGit(deps: Deps, input: RouteInput): Promise<DryRunDraft | Refusal> {
-  const { draft, changes, intent, clusters, commandContext } = input;
-  const direct = directChange(input);
-  const repositories = deps.systems
-    .repositories()
-    .filter((one) => direct !== null && reaches(one, direct.object.cluster));
-  const cluster = direct && clusters.get(direct.object.cluster);
-  if (direct === null || cluster === null || repositories.length === 0) return input;
-  const owners = await readOwners(input, cluster, direct);
+export async function routeViaGit(deps: Deps, input: OwnerInput): Promise<DryRunDraft | Refusal | null> {
+  const { edits, clusters, commandContext } = input;
+  if (isRefusal(input.direct) || !mayCommit(input)) return null;
+  const { draft, changes } = input.direct;
+  const [direct] = objectChanges(changes);
+  const repositories = deps.systems.repositories().filter((one) => reaches(one, edits.object.cluster));
+  const cluster = clusters.get(edits.object.cluster);
+  if (direct === undefined || cluster === null || repositories.length === 0) return null;
+  const owners = await readOwners(input, cluster);
   if (isRefusal(owners)) return owners;
-  if (owners === null || !isFromGit(owners.app, direct)) return input;
+  if (owners === null || !isFromGit(owners.app, edits)) return null;
   const { app, parent } = owners;
   // The values of a HelmRelease are in the files of the app above it.
   const order = app.object.kind === "HelmRelease" ? [parent, app] : [app, parent];
   const [source] = order.flatMap((one) =>
     one ? followedBy(one, repositories).map((of) => ({ ...of, app: one })) : [],
   );
-  if (source === undefined) return input;
+  if (source === undefined) return null;
   // Before Argo CD 3.1, a suspended app looks like one without automatic sync.
   const held = await pastChangesPort(deps).held();
-  if (held.some(({ object }) => object.uid === app.ref.uid && fullName(object) === fullName(app.ref))) return input;
+  if (held.some(({ object }) => object.uid === app.ref.uid && fullName(object) === fullName(app.ref))) return null;
   const { suspendedAhead } = commandContext;
-  if (suspendedAhead?.includes(fullName(app.ref))) return input;
+  if (suspendedAhead?.includes(fullName(app.ref))) return null;
   // A step that has nothing to change today is a commit on the day that it has.
   if (suspendedAhead !== undefined && fieldDifferences(direct.before, direct.after).length === 0)
     return { changes, draft: asCommitted(draft, direct, source.repository.settings.delivery) };
-  const commit = await planCommit(deps, { ...input, cluster, direct, app, parent, source });
+  const fields = edits.fields.filter((edit) => !isApplied(direct.before, edit));
+  const commit = await planCommit(deps, { ...input, cluster, direct, app, parent, source }, fields);
   const routed = isRefusal(commit)
     ? commit
     : draft.isAtOnce === true && syncsByItself(app.object)
-      ? await atOnce(input, { ...commit, cluster, app })
-      : commitDraft(input, commit);
+      ? await atOnce({ ...input, draft, changes }, { ...commit, cluster, app })
+      : commitDraft(input.direct, commit);
   if (!isRefusal(routed)) return routed;
-  if (commandContext.git === "only") return { ...routed, isOfCommit: true };
+  if (commandContext.owner === "git") return { ...routed, isOfCommit: true };
   // A rollback stays possible while the Git host is down. So does a change that no app undoes by itself.
-  const mayBeDirect = intent === "rollback" || !syncsByItself(app.object);
+  const mayBeDirect = draft.restores !== undefined || !syncsByItself(app.object);
   if (!mayBeDirect || commandContext.approved !== undefined) return withWayOut(routed, app);
   return { changes, draft: { ...draft, highlights: [...(draft.highlights ?? []), `No commit: ${routed.message}`] } };
 }
 
-/** null: the plan is not one that a commit can replace. */
-function directChange({ draft, changes, intent, commandContext }: RouteInput): PreviewedChange | null {
-  const { approved, isAhead, suspendedAhead, git } = commandContext;
-  const [change, more] = changes;
-  if (change?.kind !== "object" || change.operation !== "update" || more !== undefined) return null;
-  if (!["set image", "scale", "rollback"].includes(intent ?? "") || draft.end !== undefined) return null;
-  // The abort of a Rollout is a rollback too, but changes only its status.
-  if (git === "never" || change.call.path.endsWith("/status")) return null;
-  // A request keeps the way that was approved. Ahead of a run, an earlier step may suspend the app.
-  if (
-    (isAhead === true && suspendedAhead === undefined) ||
-    (approved !== undefined && commitIn(approved) === undefined)
-  )
-    return null;
-  if (intent === "scale" && draft.risks.some(({ kind }) => kind === "autoscaler-owns")) return null;
-  return change;
+/** A request keeps the way that was approved. Ahead of a run, an earlier step may suspend the app. */
+function mayCommit({ commandContext: { approved, isAhead, suspendedAhead } }: OwnerInput): boolean {
+  if (isAhead === true && suspendedAhead === undefined) return false;
+  return approved === undefined || commitIn(approved) !== undefined;
 }
 
 async function readOwners(
-  { clusters }: RouteInput,
+  { clusters, edits: { object } }: OwnerInput,
   cluster: Cluster,
-  { object }: PreviewedChange,
 ): Promise<{ readonly app: App; readonly parent: App | null } | null | Refusal> {
   const live = await readLive(clusters, object);
   const app = isRefusal(live) ? live : await readOwner(cluster, live);
@@ -91,7 +81,7 @@ async function readOwners(
 }
 
 /** People suspend an app to change the cluster directly, and tell it to ignore the replicas that something else sets. */
-function isFromGit({ object: app }: App, { object, call }: PreviewedChange): boolean {
+function isFromGit({ object: app }: App, { object, fields }: Edits): boolean {
   const ignoresReplicas = listAt(app, "spec", "ignoreDifferences").some(
     (rule) =>
       ["*", object.kind.kind].includes(textAt(rule, "kind")) &&
@@ -100,7 +90,7 @@ function isFromGit({ object: app }: App, { object, call }: PreviewedChange): boo
         /^[./]spec[./]replicas$/.test(textAt(one)),
       ),
   );
-  return !isSuspended(app) && !(ignoresReplicas && call.path.endsWith("/scale"));
+  return !isSuspended(app) && !(ignoresReplicas && fields.some(({ path }) => startsWith(path, replicasPath)));
 }
 
 function withWayOut(refusal: Refusal, app: App): Refusal {

@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../../../src/core/json/json.ts";
+import type { Clusters } from "../../../../src/core/ports/clusters.ts";
 import type { GitRepository } from "../../../../src/core/ports/git.ts";
-import type { RouteInput } from "../../../../src/core/ports/plan-route.ts";
+import { type FieldPath, podSpecPath, replicasPath } from "../../../../src/core/records/edit.ts";
 import { isRefusal } from "../../../../src/core/refusal.ts";
 import { routeViaGit } from "../../../../src/features/git/plan/route.ts";
 import {
@@ -19,7 +20,10 @@ import {
   repositoryWith,
 } from "./samples.ts";
 
-interface Case extends Partial<Pick<RouteInput, "changes" | "clusters" | "intent">> {
+interface Case {
+  readonly clusters?: Clusters;
+  /** Of the edit. Default: the replicas. */
+  readonly path?: FieldPath;
   readonly app?: JsonObject;
   readonly draft?: object;
   readonly commandContext?: object;
@@ -27,8 +31,7 @@ interface Case extends Partial<Pick<RouteInput, "changes" | "clusters" | "intent
   readonly temporaryChanges?: readonly object[];
 }
 
-const scaleOf = (subresource?: string) => changeFrom(deployment(2), deployment(3), subresource);
-const scale = scaleOf("scale");
+const scale = changeFrom(deployment(2), deployment(3), "scale");
 const unreachable = (over: Partial<GitRepository> = {}) => repositoryWith({ head: async () => hostDown, ...over });
 const shopWith = (spec: JsonObject) => application("shop", spec);
 const manual = shopWith({ syncPolicy: {} });
@@ -36,11 +39,12 @@ const unreadable = (kind: string) => clustersWith([deployment(2), application("s
 
 /** Scales `web` to 3, as Git has it already. The Git host is down by default, so each attempt at a commit shows. */
 async function route({ app = application("shop"), repositories = [unreachable()], ...of }: Case) {
-  const changes = of.changes ?? [scale];
+  const edits = { object: scale.object, fields: [{ path: of.path ?? replicasPath, before: 2, after: 3 }] };
+  const direct = { draft: { changes: [scale], edits, risks: [], ...of.draft }, changes: [scale] };
   const input = {
-    draft: { changes, risks: [], ...of.draft },
-    changes,
-    intent: of.intent ?? "scale",
+    edits,
+    direct,
+    decideFrom: async () => direct,
     clusters: of.clusters ?? clustersWith([deployment(2), app]),
     commandContext: of.commandContext ?? {},
     digestKey: "key",
@@ -51,25 +55,17 @@ async function route({ app = application("shop"), repositories = [unreachable()]
     renderer: { render: async () => [deployment(3)] },
   };
   const routed = await routeViaGit(deps as never, input as never);
-  return { routed, isUntouched: routed === (input as unknown) };
+  return { routed, isUntouched: routed === null };
 }
 
 const refusalFor = async (of: Case) => refusalIn((await route(of)).routed);
 const ignoresReplicas = shopWith({ ignoreDifferences: [{ kind: "Deployment", jsonPointers: ["/spec/replicas"] }] });
-const autoscaled = { risks: [{ kind: "autoscaler-owns" }] };
+const rollback = { draft: { restores: {} } };
 const suspensionOf = (app: JsonObject) => [{ object: refOf(app), write: "written", outcome: null }];
 
 const direct: Readonly<Record<string, Case>> = {
-  "a plan without changes": { changes: [] },
-  "a plan of two changes": { changes: [scale, scale] },
-  "a creation": { changes: [{ ...scale, operation: "create" }] },
-  "a restart": { intent: "restart" },
-  "a temporary change": { draft: { end: {} } },
-  "a change that may never be a commit": { commandContext: { git: "never" } },
-  "a rollback that changes only a status": { intent: "rollback", changes: [scaleOf("status")] },
   "a step that is planned ahead of its run": { commandContext: { isAhead: true } },
   "a change that was approved without a commit": { commandContext: { approved: [scale] } },
-  "a scale of a workload that an autoscaler owns": { draft: autoscaled },
   "a scale of a workload whose replicas the app ignores": { app: ignoresReplicas },
   "a change in a cluster that no repository is configured for": { repositories: [unreachable({ clusters: ["dev"] })] },
   "a change in a cluster that is no longer configured": { clusters: noClusters },
@@ -89,13 +85,11 @@ const direct: Readonly<Record<string, Case>> = {
 for (const [what, one] of Object.entries(direct))
   test(`${what} stays direct`, async () => assert.ok((await route(one)).isUntouched));
 
-test("those exceptions don't extend to another cluster, another verb or another app", async () => {
-  const setImage: Case = { intent: "set image", changes: [scaleOf()] };
+test("those exceptions don't extend to another cluster, another field or another app", async () => {
   const cases: readonly Case[] = [
     {},
     { repositories: [unreachable({ clusters: ["prod"] })] },
-    { ...setImage, draft: autoscaled },
-    { ...setImage, app: ignoresReplicas },
+    { path: podSpecPath, app: ignoresReplicas },
     { temporaryChanges: suspensionOf(application("other")) },
   ];
   for (const one of cases) assert.equal((await refusalFor(one)).message, hostDown.message);
@@ -107,15 +101,15 @@ test("a change is refused while the workload or its app can't be read", async ()
 });
 
 test("without a commit, a rollback and a change that no app would undo are made directly, and say why", async () => {
-  for (const one of [{ intent: "rollback" }, { app: manual }] as const) {
+  for (const one of [rollback, { app: manual }] as const) {
     const { routed } = await route(one);
-    assert.ok(!isRefusal(routed));
+    assert.ok(routed !== null && !isRefusal(routed));
     assert.deepEqual([routed.changes, routed.draft.highlights], [[scale], [`No commit: ${hostDown.message}`]]);
   }
 });
 
 test("a rollback that must be a commit is refused when it can't be one", async () => {
-  const refusal = await refusalFor({ intent: "rollback", commandContext: { git: "only" } });
+  const refusal = await refusalFor({ ...rollback, commandContext: { owner: "git" } });
   assert.deepEqual(refusal, { ...hostDown, isOfCommit: true });
 });
 

@@ -1,0 +1,72 @@
+// Builds a verb's whole draft from the values that it wants: the call, the goals, the ownership risks and the undo.
+
+import { draft } from "../../../changes/drafts/change.ts";
+import { rolloutOf } from "../../../changes/drafts/rollout.ts";
+import { fullName } from "../../../core/kube/kube.ts";
+import type { RiskFact } from "../../../core/policy/risk.ts";
+import { type Edit, invertEdits, startsWith } from "../../../core/records/edit.ts";
+import type { Draft, Invocation } from "../../../core/records/plan.ts";
+import { type Refusal, refuse } from "../../../core/refusal.ts";
+import type { CommandContext } from "../../../core/verbs/context.ts";
+import { isApplied, valueAt } from "../../../kubernetes/edits.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+import { noNeighbours } from "../../../kubernetes/live/neighbours.ts";
+import { isRollout } from "../../../kubernetes/live/rollouts.ts";
+import type { WorkloadWithRollouts } from "../../../kubernetes/live/workload-ref.ts";
+import { ownershipFacts } from "../../../kubernetes/ownership.ts";
+import { holderFacts } from "../../rollouts/argo/template.ts";
+import { checkRolledOut } from "../../rollouts/argo/use-rollout.ts";
+import { changeForEdits } from "./call.ts";
+
+export interface EditParts {
+  /** The target. Read a workload with `readWithRollouts`. */
+  readonly live: Live | WorkloadWithRollouts;
+  /** The object that gets the edits, if it is another: see `holderOf`. */
+  readonly holder?: Live;
+  readonly wanted: readonly Pick<Edit, "path" | "after">[];
+  /** This and `risks` get the edits that change something. */
+  readonly title: (edits: readonly Edit[]) => string;
+  readonly risks?: (edits: readonly Edit[]) => readonly RiskFact[];
+  /** Spells the inverse edits as a command, and says what that does. */
+  readonly undo: (inverse: readonly Edit[]) => { readonly invocation: Invocation; readonly says: string };
+  /** The sentence for when nothing is left to change. */
+  readonly alreadySo: string;
+}
+
+export function editDraft(parts: EditParts, { declared }: CommandContext): Draft | Refusal {
+  const { live, holder = live, wanted } = parts;
+  const present = declared?.object ?? holder.object;
+  const fields = wanted.map(({ path, after }) => ({ path, before: valueAt(present, path), after }));
+  const edits = { object: holder.ref, fields };
+  const inCluster = fields.filter((edit) => !isApplied(holder.object, edit));
+  const changed = fields.filter((edit) => inCluster.includes(edit) || !isApplied(present, edit));
+  const workload =
+    "rollouts" in live && wanted.some(({ path }) => startsWith(path, ["spec", "template"])) ? live : null;
+  if (changed.length === 0) {
+    const hint = `${workload ? "Its health: `/ops status" : "See it: `/ops describe"} ${fullName(live.ref)}\``;
+    return { ...((workload && checkRolledOut(workload)) ?? refuse("already-so", parts.alreadySo, hint)), edits };
+  }
+  const effects = workload === null ? effectsOnObject(holder) : effectsOnPods(workload, holder);
+  return draft({
+    title: parts.title(changed),
+    changes: [changeForEdits(holder, declared === undefined ? inCluster : changed)],
+    edits,
+    undo: { kind: "command", ...parts.undo(invertEdits(changed)) },
+    ...effects,
+    risks: [...(parts.risks?.(changed) ?? []), ...effects.risks],
+  });
+}
+
+type Effects = Pick<Draft, "goals" | "risks"> & Partial<Draft>;
+
+function effectsOnPods(live: WorkloadWithRollouts, holder: Live): Effects {
+  // The planner follows each Rollout whose template changes.
+  const { goals, notes } = isRollout(live.ref) ? { goals: [], notes: [] } : rolloutOf(live.object, live.ref);
+  const facts = holderFacts(live, holder);
+  return { ...facts, goals, notes: [...notes, ...facts.notes] };
+}
+
+const effectsOnObject = ({ object, ref }: Live): Effects => ({
+  goals: [{ kind: "present", object: ref }],
+  risks: ownershipFacts(object, fullName(ref), noNeighbours),
+});

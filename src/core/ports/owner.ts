@@ -1,0 +1,32 @@
+// The port through which an object's owner, such as a GitOps app, plans a verb's edits in its own way.
+
+import type { Declared, Edits } from "../records/edit.ts";
+import type { Draft, PlannedChange } from "../records/plan.ts";
+import type { Refusal } from "../refusal.ts";
+import type { CommandContext } from "../verbs/context.ts";
+import type { Clusters } from "./clusters.ts";
+
+export interface DryRunDraft {
+  readonly draft: Draft;
+  /** The draft's changes, after their dry runs. */
+  readonly changes: readonly PlannedChange[];
+}
+
+export interface OwnerInput {
+  /** Their `before` is what the cluster has. */
+  readonly edits: Edits;
+  /** The call that makes the edits in the cluster, or the verb's refusal where the cluster leaves nothing to do. */
+  readonly direct: DryRunDraft | Refusal;
+  /**
+   * Decides the verb again with the owner's values as the present ones. The title, the risks, the undo and
+   * `draft.edits` then start from those. Its one change goes from the owner's values to the new ones, and is never sent.
+   */
+  readonly decideFrom: (declared: Declared) => Promise<DryRunDraft | Refusal>;
+  /** As the verb sees them. */
+  readonly clusters: Clusters;
+  readonly commandContext: CommandContext;
+  readonly digestKey: string;
+}
+
+/** Returns its own draft, or a refusal with a way out. null: it does not own these fields. */
+export type Owner = (input: OwnerInput) => Promise<DryRunDraft | Refusal | null>;
