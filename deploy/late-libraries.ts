@@ -1,4 +1,6 @@
 // Keeps large libraries that most bots never call in files of their own, which are read at their first use.
+// They are a third of the program's text. The definitions of verbs, features and systems can't be loaded late, since
+// help, the policy's checks and recovery need them at the start.
 import { relative } from "node:path";
 import type { Plugin } from "esbuild-wasm";
 

@@ -1,4 +1,5 @@
 // Sets up the daily job that prunes old data. At start-up it only finishes an interrupted pruning.
+// There is no command to prune by hand. It would skip the hour after a start in which a wrong clock is noticed.
 import type { Checkpointer } from "../audit/checkpointer.ts";
 import { type NotPruned, type Pruned, Pruner } from "../audit/pruning/pruner.ts";
 import { noRequest } from "../core/ids.ts";

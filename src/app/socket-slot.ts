@@ -1,4 +1,5 @@
 // Limits Socket Mode to five replicas by leased slots, since Slack allows ten sockets and each replica uses two.
+// Slack itself refuses whoever connects last, which could be a running replica that renews its socket.
 import type { Clock } from "../core/ports/clock.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { LeaseName, Store } from "../core/ports/store.ts";

@@ -1,4 +1,6 @@
 // Reads the accepted settings from the store, and builds the configuration that they give beside the file.
+// The policy is stored as the text that people approved, so an upgrade needs no migration and never looks like a
+// change.
 import { join } from "node:path";
 import { lineIn } from "../audit/acceptance.ts";
 import { mergeParts, normalizeApprovedParts } from "../config/approved-sections.ts";

@@ -1,4 +1,6 @@
 // Sizes the bot's heap from the container's memory limit. Node takes these sizes only as flags, when it starts.
+// A parent process that passes the flags would take 45 MB, so the program replaces its own process. The compile cache
+// is code, so it lies beside the program and not in the temporary directory.
 import { totalmem } from "node:os";
 
 const mebibyte = 1024 * 1024;

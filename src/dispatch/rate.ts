@@ -1,4 +1,6 @@
 // Limits each person's calls per minute, so that one person can't starve the others.
+// Each replica counts for itself. The limit only protects its CPU, and a shared count would cost a write before every
+// command.
 import { RateLimiterMemory, RateLimiterRes } from "rate-limiter-flexible";
 import { type Refusal, refuse } from "../core/refusal.ts";
 

@@ -1,4 +1,5 @@
 // Decides when a link's groups are renewed with its refresh token, and what the link is afterwards.
+// A missing groups claim makes the groups expire. Reading it as “no groups” would free the person from restrictions.
 import type { Link } from "../core/person.ts";
 import type { AccountLink } from "../core/records/sign-in.ts";
 

@@ -1,4 +1,5 @@
 // Decides which executions may start: one at a time per target, in queue order, and a limited number per cluster.
+// Without this order, whoever first retries a lock after its release would win.
 import type { JobWaitReason } from "../core/ports/jobs.ts";
 import type { QueuedJob } from "../core/ports/store.ts";
 

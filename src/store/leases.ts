@@ -1,4 +1,5 @@
 // Stores named leases that one process holds at a time. A lease expires, so a dead holder frees it.
+// An advisory lock would not do: a closed session does not prove that its process is dead, and poolers close sessions.
 
 import type { Transaction } from "./backend.ts";
 import { statementOf } from "./dialect.ts";

@@ -1,4 +1,6 @@
 // Tracks each pruning of the audit log, from its record until all of its content is deleted.
+// On SQLite the deleted text is also overwritten, since it would stay in free pages. PostgreSQL leaves that to its
+// vacuum.
 import type { PruningReads } from "../core/ports/pruning.ts";
 import type { Transaction } from "./backend.ts";
 import type { Database } from "./dialect.ts";

@@ -1,4 +1,5 @@
 // Caches rows for as long as no other process can write them, so that transactions need not read them again.
+// So a halt or a freeze from another replica counts at once.
 import type { Row } from "./worker-messages.ts";
 
 /** null: there is no such row. undefined: it is not known. */

@@ -1,5 +1,6 @@
 // Stores sign-ins in progress, with encrypted secrets, until an hour after they expire.
 // They are looked up by the hash of what the browser holds.
+// A cookie alone would not do: each answer may be used once, and the browser may come back to another replica.
 import { createHash } from "node:crypto";
 import type { SignInReads } from "../core/ports/store.ts";
 import type { SignIn, SignInProgress } from "../core/records/sign-in.ts";

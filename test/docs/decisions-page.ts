@@ -9,7 +9,7 @@ export function decisionsPage(): readonly string[] {
   return [
     "# Decisions",
     "",
-    "What could have been done in another way, with the reasons. Generated from the headings of these pages.",
+    "The decisions that span several modules, with their reasons. A reason that concerns one module is a comment there. Generated from the headings of these pages.",
     ...globSync("docs/develop/decisions/*.md", { exclude: [index] })
       .toSorted()
       .flatMap((file) => {

@@ -1,4 +1,6 @@
 // Parses a CEL expression within size limits and evaluates it to true, false or a failure. Wraps the CEL library.
+// The type check and the time functions are our own: the library checks only names, and uses the time zone of the
+// process.
 import { type CelInput, celEnv, isCelError, parse, plan } from "@bufbuild/cel";
 import { RE2JS } from "re2js";
 import { BoundedMap } from "../../core/bounded-map.ts";

@@ -1,4 +1,6 @@
 // Adds the freezes that people set to the policy, so the same code decides them and the configured ones.
+// One person can set such a freeze, so it ends by itself. It stores a calendar's days and not its name, so that editing
+// the calendar does not move it.
 
 import type { Match } from "../../core/policy/match.ts";
 import type { Freeze, Policy, Question } from "../../core/policy/policy.ts";

@@ -1,4 +1,5 @@
 // Chooses the few approvers who get a direct message at once: enough for the quorum, and some in reserve.
+// A message to a whole group is nobody's task, and one to exactly a quorum fails when one person is in a meeting.
 import { createHash } from "node:crypto";
 import type { PersonRef } from "../../core/person.ts";
 import type { Request } from "../../core/records/request.ts";

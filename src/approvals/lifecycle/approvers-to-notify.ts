@@ -1,4 +1,5 @@
 // Chooses the approvers to notify at an escalation level, from on-call schedules and eligible people.
+// Rights fail closed, but notifying fails open: without a schedule, the person on call may be anybody in the group.
 import type { GroupName } from "../../core/ids.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Requirement } from "../../core/policy/policy.ts";

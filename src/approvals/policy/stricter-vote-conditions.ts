@@ -1,4 +1,5 @@
 // Merges two sets of vote conditions (assurance, fresh sign-in, hours) into one that satisfies both.
+// Lists of `acr` values without a common member refuse the request, because an empty list would require nothing.
 import type { Assurance } from "../../core/person.ts";
 import type { ApproverHours, StepUp, VoteConditions } from "../../core/policy/policy.ts";
 import { isAtLeast, minAssurance } from "../quorum/assurance.ts";

@@ -1,4 +1,6 @@
 // Checks whether an approver's identity is verified well enough: linked account, verified groups, fresh sign-in.
+// Approvers must sign in only where a rule says so. Otherwise a released policy whose approvers are a Slack user group
+// could approve nothing, not even its own repair.
 import type { GroupName } from "../../core/ids.ts";
 import { type Assurance, assurances } from "../../core/person.ts";
 import type { Requirement, StepUp } from "../../core/policy/policy.ts";

@@ -1,4 +1,5 @@
 // Works out who can approve a request now, and describes how many they are.
+// People who only need to sign in again count too, because at night all sign-ins may be old.
 import type { GroupName, HumanId } from "../../core/ids.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Need } from "../../core/policy/policy.ts";

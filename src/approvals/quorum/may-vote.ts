@@ -1,4 +1,5 @@
 // Checks whether a person may cast a vote now, and if not, says what they must do first.
+// Sign-in, hours and stages restrict only approvals, because stopping a change is the safe side.
 import type { GroupName, HumanId } from "../../core/ids.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { Request, Vote } from "../../core/records/request.ts";

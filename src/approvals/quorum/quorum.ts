@@ -1,4 +1,5 @@
 // Solves exactly whether a set of approvals is enough. One human fills one slot, whatever the order of votes.
+// Stages are computed from the votes and not stored, so that withdrawing one vote never undoes another.
 import { asHumanId, type GroupName, type HumanId } from "../../core/ids.ts";
 import type { Need } from "../../core/policy/policy.ts";
 import { voteAssignments } from "./vote-assignments.ts";

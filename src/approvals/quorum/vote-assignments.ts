@@ -1,4 +1,5 @@
 // Enumerates whom each voter may vote for: themselves, or a person who delegated a group to them.
+// A delegation never completes a quorum that was out of reach without it.
 import type { GroupName, HumanId } from "../../core/ids.ts";
 
 export interface AssignableVoter {

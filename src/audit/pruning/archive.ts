@@ -1,4 +1,5 @@
 // Writes the records and requests that will be pruned to the archive, and flushes them before the pruning is logged.
+// The bot does not rely on `audit export --to`, because it would have to trust a file from another process.
 import { hash } from "node:crypto";
 import type { OldIncident, OldRequest } from "../../core/ports/pruning.ts";
 import type { StoredLine } from "../../core/ports/store.ts";

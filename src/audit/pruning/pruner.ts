@@ -1,4 +1,5 @@
 // Applies retention to the audit log: selects, archives, logs the pruning, awaits its checkpoint, then deletes.
+// In this order a pruning can't hide tampering, and a crash loses nothing.
 
 import type { JsonObject } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";

@@ -1,4 +1,5 @@
 // Builds, signs and parses `log.pruned` records. Only the audit log's key can make a removal valid.
+// Otherwise somebody who can write the database could invent a pruning, and the next checkpoint would cover it.
 
 import { canonicalJson } from "../../core/json/digest.ts";
 import { type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";

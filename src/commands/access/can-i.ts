@@ -1,4 +1,5 @@
 // `can-i`: shows what the policy would decide for a verb on a target, without making a request.
+// It answers only those who may request the change, so that people who are not signed in can't learn the policy.
 
 import { eligibleParts } from "../../changes/render/request.ts";
 import { folded } from "../../core/messages/folded.ts";

@@ -1,4 +1,6 @@
 // `pause`: pauses the rollout of a Deployment or an Argo Rollout, or suspends a CronJob.
+// A CronJob is also decided as `apply`, because a rule that allows `pause` was written about rollouts and not about
+// backups.
 
 import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { draft, formatObjectInProse, patchOf } from "../../changes/drafts/change.ts";

@@ -1,4 +1,5 @@
 // Builders for configuration settings. One definition gives the JSON Schema, the TypeScript type and the defaults.
+// These are our own functions, because importing a library such as typebox slows the start of every process.
 import type { Json, JsonObject } from "../json/json.ts";
 import { isRefusal } from "../refusal.ts";
 import { durationPattern } from "../time/duration.ts";

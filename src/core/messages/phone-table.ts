@@ -1,4 +1,6 @@
 // Arranges a table for a phone: rows with a problem first, and the verdict within the screen's width.
+// A phone shows about 39 characters of a table. No column is dropped, because the bot does not know the reader's
+// screen.
 import type { Piece } from "./message.ts";
 
 type Row = readonly string[];

@@ -1,4 +1,6 @@
 // Reads the freezes that people have set, and refuses when they can't be read.
+// Each decision reads them from the store, because a cached list is wrong whenever a notification is lost. A freeze
+// ends by its time window and needs no job, so it also ends while the bot is down.
 
 import { freezeScheduleOf, hasTimeConditions } from "../../approvals/freezes/freeze-schedule.ts";
 import { upcomingWindows, zoneOf } from "../../approvals/freezes/freeze-times.ts";

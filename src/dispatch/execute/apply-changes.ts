@@ -1,4 +1,6 @@
 // Applies the changes of a claimed request in order. It can resume, and skips what is already done.
+// The intent is not stored with the claim, since a crash before any call would then leave a write that must be looked
+// up.
 
 import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { fullName, isEviction } from "../../core/kube/kube.ts";

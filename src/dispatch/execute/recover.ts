@@ -1,4 +1,5 @@
 // Recovers an interrupted execution: checks what was already done, repeats nothing blindly, and finishes it.
+// On SQLite a restart takes over at once, because the file lock proves that the old process is gone.
 
 import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";

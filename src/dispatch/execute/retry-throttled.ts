@@ -1,4 +1,6 @@
 // Retries a write that the API server rejected for overload or a disruption budget, within fixed limits.
+// After a 401 the executor repeats the call too, and not the adapter, because a halt or a freeze may begin during the
+// renewal.
 import { isEviction } from "../../core/kube/kube.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";

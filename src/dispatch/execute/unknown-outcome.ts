@@ -1,4 +1,5 @@
 // Finds out whether a call with an unknown outcome took effect, and makes sure that it can't land late.
+// The mark is written as the requester, because the bot would otherwise need write access everywhere.
 import { listAt, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { fullName, isEviction, pathOf, requestAnnotation } from "../../core/kube/kube.ts";

@@ -1,4 +1,6 @@
 // Finds the cause behind a change that a button or an incident led to: a remembered one, or by a new diagnosis.
+// A finding never comes from a button, whose value the holder of the bot's token can forge. It is not the request's
+// reason either, since it would then satisfy a rule that asks for the requester's words.
 
 import { exactName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { DiagnosedCause } from "../../core/records/diagnosed-cause.ts";

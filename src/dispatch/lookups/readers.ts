@@ -1,4 +1,5 @@
 // Finds who reads a request's card, and whether all of them may read a fact, by the policy and in the cluster.
+// A card is one message for many people, so the requester's own rights would show others too much.
 
 import { asGet } from "../../approvals/policy/implied.ts";
 import type { Access } from "../../core/kube/access.ts";

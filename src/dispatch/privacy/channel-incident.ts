@@ -1,4 +1,5 @@
 // Finds the incident of a command's channel. If the store is down, reads use the last known one.
+// Only channels that the bot created are looked up. It does not go by their names, since people rename channels.
 
 import { BoundedMap } from "../../core/bounded-map.ts";
 import { type Store, StoreUnavailable } from "../../core/ports/store.ts";

@@ -1,5 +1,6 @@
 // Creates a grant's token right before its binding, and stores it encrypted until the holder fetches it.
 // The token lasts exactly as long as the grant, and can be fetched once.
+// It is not created at the hand-over, because the API server gives none for less than ten minutes.
 import type { Holder } from "../../approvals/lifecycle/events.ts";
 import { noSuchGrant } from "../../changes/grants/hand-over.ts";
 import { textAt } from "../../core/json/json.ts";

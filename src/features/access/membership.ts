@@ -1,4 +1,6 @@
 // Adds or removes a membership in an outside system, allowing for other grants of the same membership.
+// A membership is stored by the other system's own names. By the role's name, a changed configuration would make the
+// bot look in another group, and report access as ended that still exists.
 
 import type { RequestId } from "../../core/ids.ts";
 import type { AccessTarget } from "../../core/ports/access-targets.ts";

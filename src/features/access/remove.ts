@@ -1,4 +1,5 @@
 // Removes a grant's objects or membership and verifies that they are gone. Safe to repeat or run concurrently.
+// The bot does this under its own account, because access must end even when its holder and its requester have left.
 
 import { mapAt, textAt } from "../../core/json/json.ts";
 import { grantIdIn } from "../../core/kube/installation.ts";

@@ -1,4 +1,6 @@
 // Chooses how a form asks for a parameter, from the kinds of its target or from its placeholder.
+// Choosing a target updates the form with its revisions, because Slack's request for one select's options does not
+// reliably say what the others hold.
 
 import { appResources } from "../../core/kube/gitops-app.ts";
 import { severities } from "../../core/records/incident.ts";

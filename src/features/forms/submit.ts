@@ -1,4 +1,5 @@
 // Handles a submitted form as its command, and says under which field a refusal belongs.
+// The values are not joined into text and parsed again, since a value could then become a flag or a reason.
 
 import type { CommandInput, FormValues, Reply } from "../../core/ports/surface.ts";
 import { runRunbookVerb } from "../../core/records/run.ts";

@@ -1,4 +1,6 @@
 // Measures the impact of an ongoing incident, keeps its figures present, and announces a recovery or a relapse.
+// It polls, because a fix may come from outside the bot. It never changes the incident's state, which decides rules and
+// grants.
 
 import { isDeepStrictEqual } from "node:util";
 import type { Message } from "../../core/messages/message.ts";

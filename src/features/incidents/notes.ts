@@ -1,4 +1,5 @@
 // Adds notes and marked messages to an incident's timeline, and tracks their edits and deletions.
+// They are stored when they happen, because Slack's history omits replies, forgets edited text and is cut by retention.
 
 import { notice } from "../../core/messages/notice.ts";
 import { refOf } from "../../core/person.ts";

@@ -1,4 +1,5 @@
 // Lets people confirm, take over or stop a runbook run, and end a schedule.
+// Ending a schedule needs no approval, because it must work during a halt that the schedule caused.
 
 import { mayStop } from "../../approvals/quorum/counting-votes.ts";
 import { stepTitle } from "../../changes/runbook.ts";

@@ -1,5 +1,7 @@
 // Creates the request for a runbook step that changes something.
 // It is already approved, unless it goes beyond what people approved.
+// The previous step's result is stored in the same transaction. A crash loses nothing, since it follows from that
+// step's request.
 
 import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
 import { isEnough } from "../../approvals/policy/steps.ts";

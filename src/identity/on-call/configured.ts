@@ -1,4 +1,5 @@
 // Opens the configured on-call schedules, each with its source of shifts.
+// Rules can depend on who is on call, and an outside calendar is only as trustworthy as its editors.
 import type { OnCallConfig } from "../../core/config/config.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";

@@ -1,4 +1,6 @@
 // Opens a tunnel through an HTTP proxy with CONNECT.
+// Plain HTTP is tunnelled too. Otherwise the proxy's own 403 or 502 looks like the server's, and hides whether a write
+// was sent.
 import { request as requestPlain } from "node:http";
 import { request as requestTls } from "node:https";
 import { isIP, isIPv6, type Socket } from "node:net";

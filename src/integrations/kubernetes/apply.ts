@@ -1,5 +1,7 @@
 // Makes server-side apply behave as in kubectl, by taking over the fields of earlier client-side applies.
 // Those fields are then removed when the manifest omits them.
+// New objects are applied too: after a `POST`, the next apply would conflict with the sender's own fields. The field
+// manager is `kubectl`, so that a person's next `kubectl apply` has no conflicts.
 
 import { canonicalJson } from "../../core/json/digest.ts";
 import { isJsonObject, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";

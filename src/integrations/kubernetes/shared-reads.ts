@@ -1,4 +1,5 @@
 // Shares a cluster read for one second among callers who may read it, so that only one of them calls the cluster.
+// Only `diagnose` and `status` use it. A plan, and whatever is read for a write, never does.
 
 import type { Access } from "../../core/kube/access.ts";
 import { accessOfRead } from "../../core/kube/call-access.ts";

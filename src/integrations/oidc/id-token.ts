@@ -1,4 +1,5 @@
 // Validates an ID token beyond the SDK's checks, and extracts the claims and groups to store. Pure.
+// Groups that can't be read fail the sign-in, because a missing group might be one that restricts.
 import { createHash } from "node:crypto";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { SigningAlgorithm } from "./settings.ts";

@@ -1,5 +1,7 @@
 // Implements the IdentityProvider port with openid-client, using the OpenID Connect code flow.
 // Source: OpenID Connect Core 1.0, section 3.1.
+// It is stricter than the library, which would let the provider's metadata decide the algorithm and the issuer's
+// spelling.
 import * as sdk from "openid-client";
 import type { JsonObject } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";

@@ -1,4 +1,6 @@
 // Draws plots in a worker thread, which runs only while there is something to draw.
+// A plot takes over 100 ms of CPU. The renderer is WebAssembly, because native binaries differ by platform and need
+// `node_modules`.
 import { Worker } from "node:worker_threads";
 import { threadEnv } from "../../core/async/thread-env.ts";
 import type { Picture } from "../../core/messages/picture.ts";

@@ -1,4 +1,6 @@
 // Remembers which of Slack's newer blocks each way of sending refuses, and which an acknowledgement may carry.
+// Slack reports nothing about an acknowledgement. If it withdraws a block type and no other call shows that, answers in
+// acknowledgements can be lost for up to an hour.
 import type { KnownBlock } from "@slack/types";
 import type { Clock } from "../../core/ports/clock.ts";
 import { hourMs, minuteMs } from "../../core/time/duration.ts";

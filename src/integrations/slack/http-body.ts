@@ -1,4 +1,5 @@
 // Reads the body of a Slack request in HTTP mode before Bolt does, to enforce the size and JSON limits.
+// Anybody can reach the port, and a body must be read before its signature can be checked.
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { parse } from "node:querystring";
 import { bodyBudget } from "../../core/http/request-body.ts";

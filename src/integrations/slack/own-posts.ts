@@ -1,4 +1,6 @@
 // Remembers digests of the bot's own Slack posts, to detect when somebody else edits one.
+// An edit with a stolen token goes unnoticed if its event reaches a replica that does not send, or if the post was last
+// written before a restart. Digests in the store would cost a write for each update.
 import { createHash } from "node:crypto";
 import type { KnownBlock } from "@slack/types";
 import { BoundedMap } from "../../core/bounded-map.ts";

@@ -1,4 +1,6 @@
 // Gives form submissions priority: outbox messages wait briefly while a person is waiting for an answer.
+// One approval causes many messages, and they share the event loop with the answers. Running changes are never held
+// back.
 import type { Clock } from "../../core/ports/clock.ts";
 
 export interface ReplyPriority {

@@ -1,5 +1,6 @@
 // Keeps two Socket Mode connections to Slack open, and reconnects them at different times.
 // It leaves no promise rejection unhandled.
+// Slack does not resend a command that is typed while no socket is open.
 import type { App, Receiver } from "@slack/bolt";
 import { backoffMs } from "../../core/async/backoff.ts";
 import { within } from "../../core/async/within.ts";

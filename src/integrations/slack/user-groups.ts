@@ -1,4 +1,5 @@
 // Caches Slack's user groups and their members, all from one call, since Slack allows some twenty a minute.
+// Expired groups are not used while they are renewed, because somebody who has left a group could still approve.
 import type { Json } from "../../core/json/json.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
 import type { Clock } from "../../core/ports/clock.ts";

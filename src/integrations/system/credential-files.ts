@@ -1,4 +1,5 @@
 // Reads the files that a server's configuration names. No error quotes their content.
+// The bot's own secrets are recognized by value, because a copy or a link would get past a list of names.
 
 import { createSecureContext } from "node:tls";
 import type { AuthConfig } from "../../core/config/auth.ts";

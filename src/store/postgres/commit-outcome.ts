@@ -1,4 +1,5 @@
 // Finds out whether an unanswered PostgreSQL commit succeeded, after waiting for its transaction to end.
+// The bot never cancels a commit, because PostgreSQL reports a cancelled wait for a synchronous standby as success.
 import type { Pool, PoolClient } from "pg";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { StatementResult } from "../worker-messages.ts";

@@ -1,4 +1,5 @@
 // One PostgreSQL transaction (a round), in which several units of work run in turn and are committed together.
+// The units share one savepoint, because failures are rare and a savepoint for each costs two statements.
 import type { PoolClient } from "pg";
 import { StoreUnavailable } from "../../core/ports/store.ts";
 import { movingHead } from "../audit.ts";

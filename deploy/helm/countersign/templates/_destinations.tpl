@@ -1,4 +1,5 @@
 {{- /* Finds where the bot connects to, in the configuration and in the environment. Addresses may hold passwords: none is returned. */}}
+{{- /* It takes every address whatever its key, so that it misses no new system. It does not use `lookup`, which finds nothing under `helm template` or Argo CD. */}}
 
 {{- /* JSON: `ports` and `namespaces` give the keys that need each one, `identities` whose metadata service is needed, `notes` what is left to the admin. */}}
 {{- define "countersign.destinations" -}}

@@ -1,4 +1,5 @@
 // Shares the work of a diagnosis for a second among people who ask the same, and get the same answers from the cluster.
+// It can't be shared by groups or RBAC rules, because a rule of the policy can name one person or one pod.
 import { isDeepStrictEqual } from "node:util";
 import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { within } from "../../../core/async/within.ts";

@@ -1,4 +1,5 @@
 // Builds the draft plan of a cluster grant: its objects, its goals and the notes for approvers.
+// An extension is decided like a grant of the whole time, so that no rule can forget extensions.
 
 import type { DraftParts } from "../../../changes/drafts/change.ts";
 import { accountNames, type GrantKinds, grantChanges } from "../../../changes/grants/grant-objects.ts";

@@ -1,4 +1,6 @@
 // Generates the ClusterRoles that the access catalogue needs, and lists the roles that grants may bind.
+// The roles exist beforehand, because the bot could create them only with `escalate` or with every right that it
+// grants.
 
 import type { JsonObject } from "../../../core/json/json.ts";
 import { ruleJson } from "../../../core/kube/rights.ts";

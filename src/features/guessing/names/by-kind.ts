@@ -1,4 +1,5 @@
 // The table that says which verb does an intent for each kind of target. The docs' table is made from it.
+// People say “stop” about a rollout, a schedule or an alert, and zero replicas would be an outage.
 
 import type { AnyKind } from "./name.ts";
 

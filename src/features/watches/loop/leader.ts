@@ -1,4 +1,5 @@
 // Runs the loop of watches on one replica at a time, and only while there is something to watch.
+// The caches of two replicas differ for moments, so with two of them a message would change back and forth.
 import type { Store, Tx } from "../../../core/ports/store.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";

@@ -1,4 +1,5 @@
 // Subscribes to the resources that the tasks depend on, and makes a task due when one changes in its namespaces.
+// A Kubernetes watch for each channel would need thousands of connections.
 import { textAt } from "../../../core/json/json.ts";
 import type { ObjectEvent } from "../../../core/ports/object-events.ts";
 import { minuteMs } from "../../../core/time/duration.ts";

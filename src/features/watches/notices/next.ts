@@ -1,4 +1,5 @@
 // Decides what an observation makes of a notice: a new one, an update, its end, or its return.
+// Slack notifies nobody of an edit, so something worse than the last post gets a new message.
 import { createHash } from "node:crypto";
 import { mapMessage } from "../../../core/messages/map-message.ts";
 import type { Notice } from "../../../core/records/watch.ts";

@@ -1,4 +1,5 @@
 // Decides whether an account may read what a topic shows, and whether a watch's creator may read the same.
+// Rollouts are left out for a creator who may not read them, because the role `view` lacks them.
 
 import { decidePolicy } from "../../../approvals/policy/policy.ts";
 import { questionOf } from "../../../approvals/policy/question.ts";

@@ -1,4 +1,6 @@
 // Holds a kubeconfig's exec plugin to the one that the configuration approves, and builds its environment.
+// Nobody approves a kubeconfig's content, so whoever can edit one could otherwise run any program beside the bot's
+// keys.
 
 import { realpathSync } from "node:fs";
 import { basename } from "node:path";

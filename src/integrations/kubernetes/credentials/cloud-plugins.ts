@@ -1,4 +1,6 @@
 // Recognizes the exec plugins of EKS, GKE and AKS, and gets their tokens without running them.
+// An ignored argument could sign the bot in as somebody else. The libraries' default chains are not used, because they
+// run programs.
 import { basename } from "node:path";
 import type { Clock } from "../../../core/ports/clock.ts";
 import { azureLoginIn, azureTokens, eksTokens, googleTokens, type TokenSource } from "../../cloud/index.ts";

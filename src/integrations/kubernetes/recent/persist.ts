@@ -1,4 +1,6 @@
 // Saves recent cluster changes across restarts, and watches ConfigMaps, Secrets and Rollouts where the bot may.
+// Each process has its own file. In the database, votes would wait behind these writes, and losing them loses no
+// decision.
 import type { Access } from "../../../core/kube/access.ts";
 import { collectionPath, resourceName } from "../../../core/kube/kube.ts";
 import type { Clock } from "../../../core/ports/clock.ts";

@@ -1,4 +1,5 @@
 // Decides whether a message that Slack did not take is retried or dropped.
+// Slack adds error codes, so an unknown one is not retried forever.
 
 import { backoffMs } from "../../../core/async/backoff.ts";
 import type { OutboxRow } from "../../../core/records/outbox.ts";

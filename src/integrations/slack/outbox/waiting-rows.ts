@@ -1,4 +1,5 @@
 // Keeps the waiting outbox rows in memory, so that each is read once. After anything but a plain send, all are read again.
+// Ids are given out under the write lock, so no row can appear below the last one that was read.
 import type { OutboxReads } from "../../../core/ports/store.ts";
 import type { OutboxRow } from "../../../core/records/outbox.ts";
 

@@ -1,4 +1,5 @@
 // Updates an open Slack form with an answer that comes after the acknowledgement.
+// The update is not sent twice, since the second could replace a form that the person has filled in meanwhile.
 import type { ModalView } from "@slack/types";
 import { message } from "../../../core/messages/message.ts";
 import { failureOf, failureText } from "../failure.ts";

@@ -1,4 +1,5 @@
 // Finds the change that probably ended an incident's trouble.
+// The bot knows the order of events but not their causes, so the report marks this as a guess.
 import type { Incident } from "../../../../core/records/incident.ts";
 import type { Recovery } from "../recovery.ts";
 import type { MadeChange, ReportedRequest } from "./facts.ts";

@@ -1,4 +1,5 @@
 // Polls each Alertmanager once for all watches, and reports when its list has changed.
+// A webhook only starts the poll sooner: it says nothing about silences, and a lost delivery would leave a message red.
 import type { ListedAlert } from "../../../../core/ports/signals.ts";
 import type { SentAlert } from "../../../../core/records/alert.ts";
 import { isRefusal } from "../../../../core/refusal.ts";

@@ -1,4 +1,5 @@
 // Decides whether a write came from outside: not from the bot, and not from what owns the object.
+// A field manager's name is only a claim, so this is a notice and not a control.
 
 import { at, listAt, mapAt, textAt } from "../../../../core/json/json.ts";
 import { grantIdIn } from "../../../../core/kube/installation.ts";

@@ -1,4 +1,5 @@
 // Runs `diagnose` for one target when its last answer is out of date, once for all channels of an account.
+// Channels can share it, because the policy and RBAC know only accounts.
 import type { DiagnosedProblem } from "../../../../core/messages/message.ts";
 import type { Clock } from "../../../../core/ports/clock.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
