@@ -1,0 +1,17 @@
+// The commands on the page of everyday tasks are exact ones.
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { test } from "node:test";
+import { verbs } from "../../src/commands/index.ts";
+import { isRefusal } from "../../src/core/refusal.ts";
+import { parse } from "../../src/dispatch/parse/parse.ts";
+
+test("every command on the page of everyday tasks parses", () => {
+  const commands = [...readFileSync("docs/use/everyday.md", "utf8").matchAll(/`\/ops ([^`]+)`/g)];
+  assert.ok(commands.length > 20);
+  const refused = commands.flatMap(([, command = ""]) => {
+    const parsed = parse(command, verbs);
+    return isRefusal(parsed) ? [`${command}: ${parsed.message}`] : [];
+  });
+  assert.deepEqual(refused, []);
+});
