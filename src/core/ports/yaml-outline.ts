@@ -20,15 +20,19 @@ interface YamlEntry {
   readonly value: YamlNode;
 }
 
-export interface YamlMap extends Range {
-  readonly kind: "map";
+interface Collection extends Range {
   readonly isFlow: boolean;
+  /** The block scalar that holds it: its value, and where it ends. */
+  readonly block?: { readonly value: string; readonly end: number };
+}
+
+export interface YamlMap extends Collection {
+  readonly kind: "map";
   readonly entries: readonly YamlEntry[];
 }
 
-export interface YamlList extends Range {
+export interface YamlList extends Collection {
   readonly kind: "list";
-  readonly isFlow: boolean;
   readonly items: readonly YamlNode[];
 }
 

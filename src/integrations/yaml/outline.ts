@@ -49,7 +49,8 @@ function contentOf(node: ParsedNode, range: Pick<YamlNode, "start" | "end">, rea
   if (isScalar(node)) return scalarOf(node, reading);
   const isFlow = "flow" in node && node.flow === true;
   // A block ends with its last value, before the comments that follow.
-  const ending = (last: YamlNode | undefined) => (isFlow || last === undefined ? range : { ...range, end: last.end });
+  const ending = (last: YamlNode | undefined) =>
+    isFlow || last === undefined ? range : { ...range, end: ("block" in last ? last.block?.end : null) ?? last.end };
   if (isSeq<ParsedNode>(node)) {
     const items = node.items.map((item) => nodeOf(item, node.range[0], reading));
     return { kind: "list", isFlow, items, ...ending(items.at(-1)) };
@@ -87,8 +88,9 @@ function scalarOf(node: Scalar.Parsed, reading: Reading): YamlNode {
   const body = first === 0 ? "" : text.slice(first, end).trimEnd();
   const inner = { ...reading, text: body, shift: shift + first, anchors: new Map<string, YamlNode>() };
   const [held, ...others] = (node.type === "BLOCK_LITERAL" ? documentsOf(inner) : null) ?? [];
-  if (held !== undefined && held.kind !== "scalar" && others.length === 0) return held;
   const last = body === "" ? start : first + body.length;
+  if (held !== undefined && held.kind !== "scalar" && others.length === 0)
+    return { ...held, block: { value: node.source, end: last + shift } };
   if (body === "" || body.trimStart() !== node.source) return at("fixed", node.source, start, last);
   return at("block", node.source, last - node.source.length, last);
 }

@@ -1,11 +1,11 @@
 // Recognises images that Flux's image automation or Argo CD Image Updater keeps up to date.
 import { basename } from "node:path/posix";
 import { textAt } from "../../../core/json/json.ts";
+import type { Goal } from "../../../kubernetes/locate/goal.ts";
+import { endsImage, parseImage } from "../../../kubernetes/locate/image.ts";
 import type { Candidate } from "./candidate.ts";
-import { lineEnd } from "./edit.ts";
-import type { Goal } from "./goal.ts";
-import { endsImage, parseImage } from "./image.ts";
-import { nodeAt } from "./leaves.ts";
+import { lineEnd } from "./new-text.ts";
+import { nodeAt } from "./nodes.ts";
 import type { AppInCluster } from "./wanted.ts";
 
 const updater = "Argo CD Image Updater";

@@ -1,9 +1,13 @@
-// Defines a candidate, which is one edit that may give a field its wanted value, and the order in which they are tried.
+// Defines a candidate, which is one edit that may give a field its wanted value, and where it may stand.
+import type { ConfiguredPlace } from "../../../core/ports/git.ts";
 import type { RenderInput } from "../../../core/ports/rendering.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
-import type { Assignment } from "./edit.ts";
-import type { Path } from "./leaves.ts";
+import { type Assignment, isScalar, type Path } from "../../../kubernetes/locate/assignments.ts";
+import type { Rank } from "../../../kubernetes/locate/choose.ts";
+import type { Goal } from "../../../kubernetes/locate/goal.ts";
+import { parseImage } from "../../../kubernetes/locate/image.ts";
 import type { Source } from "./sources.ts";
+import type { Search } from "./wanted.ts";
 
 /** A file that the app or its parent reads. */
 export interface Input extends Source {
@@ -13,32 +17,33 @@ export interface Input extends Source {
   readonly isBase: boolean;
   /** Of a subchart's defaults: the key below which other values override them. */
   readonly subchart?: string;
+  /** Of a chart's defaults: the paths among the values that its templates read. */
+  readonly valuesRead?: readonly (readonly string[])[];
 }
 
 export const isValues = ({ role }: Pick<Input, "role">): boolean => role === "values" || role === "defaults";
 
-/**
- * - `written`: the value stands there.
- * - `alias`: an alias stands there, and a value would replace it.
- * - `override`: a key or an entry that the app's own file lacks or leaves empty.
- * - `guess`: the same, with a key that most charts have.
- * - `base`: the value stands in a base, in common values or in a chart's defaults. Only the configuration can choose it.
- */
-const tiers = ["written", "alias", "override", "guess", "base"] as const;
-
-export interface Candidate {
+export interface Candidate extends Rank {
   readonly input: Input;
   readonly document: YamlNode | undefined;
   /** The main scalar. Candidates with the same one are attempts at the same place. */
   readonly path: Path;
   readonly assignments: readonly Assignment[];
-  readonly tier: (typeof tiers)[number];
-  readonly fit: number;
 }
 
-/** 0 for equally narrow places. */
-export const byNarrowness = (a: Candidate, b: Candidate): number =>
-  tiers.indexOf(a.tier) - tiers.indexOf(b.tier) || b.fit - a.fit;
+/** What a file has in it if it sets the field. */
+export function soughtText({ kind, current, item, path }: Goal): string {
+  if (kind === "other") return isScalar(current) ? String(current) : (item ?? String(path.at(-1)));
+  const text = String(current ?? "");
+  const { tag, digest } = parseImage(text);
+  return kind === "replicas" ? "replica" : tag.replace(/^v/, "") || digest || text;
+}
 
-export const below = (prefix: Path, all: readonly Assignment[]): readonly Assignment[] =>
-  all.map(({ path, value }) => ({ path: [...prefix, ...path], value }));
+/** A place for this container comes before one for any. */
+export function placesFor({ places }: Search, goal: Goal): readonly ConfiguredPlace[] {
+  const fitting = places.filter(({ value }) => value === goal.kind);
+  const named = fitting.filter(
+    ({ container }) => container !== null && (goal.kind === "replicas" || container === goal.item),
+  );
+  return named.length > 0 ? named : fitting.filter(({ container }) => container === null);
+}

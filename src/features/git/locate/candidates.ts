@@ -1,15 +1,17 @@
 // Lists the edits that may give a field its wanted value, narrowest first, or those at the configured place.
 import { textAt } from "../../../core/json/json.ts";
 import type { ConfiguredPlace } from "../../../core/ports/git.ts";
-import { byNarrowness, type Candidate, type Input } from "./candidate.ts";
-import type { Goal } from "./goal.ts";
-import { helmCandidates } from "./helm.ts";
-import { layersOf, withParentsBases } from "./helm-layers.ts";
-import { parseImage } from "./image.ts";
+import { isScalar } from "../../../kubernetes/locate/assignments.ts";
+import { byNarrowness } from "../../../kubernetes/locate/choose.ts";
+import type { Goal } from "../../../kubernetes/locate/goal.ts";
+import { parseImage } from "../../../kubernetes/locate/image.ts";
+import { leavesOf } from "../../../kubernetes/locate/leaves.ts";
+import { likeOld } from "../../../kubernetes/locate/matches.ts";
+import type { Candidate, Input } from "./candidate.ts";
+import { helmCandidates, withParentsBases } from "./helm-layers.ts";
 import { inPlaceCandidates, isFromVariable, namesakes, objectsIn, type Written } from "./in-place.ts";
 import { imageEntries, kustomizeOverrides } from "./kustomize.ts";
-import { dottedPath, leavesOf, nodeAt, textIn } from "./leaves.ts";
-import { likeOld } from "./matches.ts";
+import { dottedPath, jsonOf, nodeAt, textIn } from "./nodes.ts";
 import type { Search } from "./wanted.ts";
 
 export function candidatesFor(inputs: readonly Input[], goal: Goal, search: Search): readonly Candidate[] {
@@ -27,7 +29,7 @@ export function candidatesFor(inputs: readonly Input[], goal: Goal, search: Sear
   });
   return [
     ...[...specs, ...kustomizations].flatMap((one) => imageEntries(one, goal)),
-    ...helmCandidates(layersOf(inputs, definitions), goal),
+    ...helmCandidates(inputs, definitions, goal),
     ...inPlaceCandidates(withParentsBases(inputs), goal, search),
     ...(isFromVariable(inputs, goal, search) ? [] : kustomizeOverrides(kustomizations, goal)),
   ].toSorted(byNarrowness);
@@ -45,19 +47,19 @@ export function candidatesAtPlace(
   const isThere = ({ document, path }: Pick<Candidate, "document" | "path">) =>
     path.join(".") === wanted || dottedPath(document, path) === wanted;
   const found = inFile.filter((one) => isThere(one) || one.assignments.some(({ path }) => isThere({ ...one, path })));
-  if (found.length > 0) return found;
+  const { value: scalar } = goal;
+  if (found.length > 0 || !isScalar(scalar)) return found;
   // The scalar need not look like the value: a template may build the value from it.
   return inputs
     .filter(({ path }) => path === place.file)
     .flatMap((input) =>
       input.documents.flatMap((document) =>
-        leavesOf(document).map((leaf) => ({ input, document, path: leaf.path, leaf })),
+        leavesOf(jsonOf(document)).map((leaf) => ({ input, document, path: leaf.path, leaf })),
       ),
     )
     .filter(isThere)
     .flatMap(({ leaf, ...at }) => {
-      const values =
-        goal.kind === "image" ? [parseImage(String(goal.value)).version, goal.value] : [likeOld(leaf, goal.value)];
+      const values = goal.kind === "image" ? [parseImage(String(scalar)).version, scalar] : [likeOld(leaf, scalar)];
       return values.map(
         (value): Candidate => ({ ...at, assignments: [{ path: at.path, value }], tier: "written", fit: 0 }),
       );

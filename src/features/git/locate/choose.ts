@@ -1,70 +1,55 @@
-// Tries the candidates for one field, narrowest first, and takes the only one of the narrowest that is proved.
-import type { Refusal } from "../../../core/refusal.ts";
+// Tries the candidates for one field in the repository's files, and refuses those that the bot must not make.
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { type Attempt, choose } from "../../../kubernetes/locate/choose.ts";
+import type { Goal } from "../../../kubernetes/locate/goal.ts";
+import { type Failed, misses } from "../../../kubernetes/locate/prove.ts";
 import { automationAt } from "./automation.ts";
-import { byNarrowness, type Candidate } from "./candidate.ts";
+import type { Candidate } from "./candidate.ts";
 import { splicesFor } from "./edit.ts";
-import type { Goal } from "./goal.ts";
 import { type Proved, prove, type Trial } from "./prove.ts";
-import { automated, type Rejected, severalPlaces } from "./refusals.ts";
+import { automated, noPlace, severalPlaces } from "./refusals.ts";
 import type { Renders } from "./renders.ts";
 import { type Edits, withEdit } from "./sources.ts";
 import type { Search } from "./wanted.ts";
 
-export interface Chosen {
-  readonly kind: "chosen";
-  readonly candidate: Candidate;
+export interface Chosen extends Proved {
   readonly edits: Edits;
-  readonly proof: Proved;
 }
 
-export interface Choice {
+interface Choice {
   readonly goal: Goal;
   readonly candidates: readonly Candidate[];
   /** With the edits for the earlier fields. */
   readonly trial: Trial;
   /** The configuration names the place of this field. */
   readonly isAtPlace: boolean;
+  /** For the refusal, if no candidate is proved. */
+  readonly note: string;
 }
 
-/** Each costs a render. */
-const maxTrials = 16;
+export async function chooseEdit(renders: Renders, choice: Choice): Promise<Chosen | Refusal> {
+  const { search } = renders;
+  const candidates = choice.candidates.filter(({ assignments }) => assignments.length > 0);
+  const result = await choose(candidates, (one) => attempt(renders, choice, one), isRival);
+  if (isRefusal(result)) return result;
+  if (result.kind === "several") return severalPlaces(search, choice.goal, result.both);
+  return result.kind === "none" ? noPlace(search, choice.goal, result.rejected, choice.note) : result.proof;
+}
 
-export async function choose(
-  renders: Renders,
-  choice: Choice,
-): Promise<Chosen | Refusal | { kind: "none"; rejected: readonly Rejected[] }> {
-  const { goal, trial } = choice;
-  const rejected: Rejected[] = [];
-  const tried = new Set<string>();
-  let chosen: Chosen | null = null;
-  for (const candidate of choice.candidates) {
-    const { input, document, assignments } = candidate;
-    if (chosen !== null && byNarrowness(chosen.candidate, candidate) !== 0) break;
-    if (chosen !== null && !isRival(chosen.candidate, candidate)) continue;
-    const splices = splicesFor(input.text, document, assignments);
-    const key = JSON.stringify([input.path, splices]);
-    if (tried.has(key) || assignments.length === 0) continue;
-    const barred =
-      whyBarred(candidate, choice) ??
-      (tried.size >= maxTrials ? "was not tried, because there are too many candidates" : null);
-    if (barred !== null || splices === null) {
-      const isSource = barred !== null && tried.size < maxTrials && candidate.tier !== "guess";
-      rejected.push({ candidate, says: barred ?? "can't be written there", setsField: isSource });
-      // An untried rival leaves the place uncertain.
-      if (chosen !== null && tried.size >= maxTrials) return { kind: "none", rejected };
-      continue;
-    }
-    tried.add(key);
-    const edits = withEdit(trial.edits, input, splices);
-    const proof = await prove(renders, { ...trial, edits });
-    const automation =
-      proof.kind === "proved" || proof.setsField ? checkAutomation(renders.search, candidate, choice) : null;
-    if (automation !== null) return automation;
-    if (proof.kind === "failed") rejected.push({ candidate, says: proof.says, setsField: proof.setsField });
-    else if (chosen !== null) return severalPlaces(renders.search, goal, [chosen.candidate, candidate]);
-    else chosen = { kind: "chosen", candidate, edits, proof };
-  }
-  return chosen ?? { kind: "none", rejected };
+function attempt(renders: Renders, choice: Choice, candidate: Candidate): Attempt<Chosen> {
+  const { input, document, assignments } = candidate;
+  const splices = splicesFor(input.text, document, assignments);
+  return {
+    key: JSON.stringify([input.path, splices]),
+    obstacle: checkAllowed(candidate, choice) ?? (splices === null ? misses("can't be written there") : null),
+    async prove() {
+      const edits = withEdit(choice.trial.edits, input, splices ?? []);
+      const proof = await prove(renders, { ...choice.trial, edits });
+      const isSource = proof.kind === "proved" || proof.setsField;
+      const automation = isSource ? checkAutomation(renders.search, candidate, choice) : null;
+      return automation ?? (proof.kind === "proved" ? { ...proof, edits } : proof);
+    },
+  };
 }
 
 /** An override would not be reverted, but it would turn the automation off without a word. */
@@ -82,7 +67,8 @@ function checkAutomation(search: Search, candidate: Candidate, { goal, candidate
 const isRival = (a: Candidate, b: Candidate): boolean =>
   a.input.path === b.input.path && (a.document !== b.document || a.path.join("\n") !== b.path.join("\n"));
 
-function whyBarred({ input, tier }: Candidate, { isAtPlace }: Choice): string | null {
-  if (input.locked !== null) return `is not made, because the file ${input.locked}`;
-  return tier === "base" && !isAtPlace ? "changes a base that other environments may use" : null;
+function checkAllowed({ input, tier }: Candidate, { isAtPlace }: Choice): Failed | null {
+  const barred = (reason: string): Failed => ({ kind: "failed", reason, setsField: tier !== "guess" });
+  if (input.locked !== null) return barred(`is not made, because the file ${input.locked}`);
+  return tier === "base" && !isAtPlace ? barred("changes a base that other environments may use") : null;
 }

@@ -3,8 +3,9 @@ import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { at, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { differences, identityOf, isNamed } from "./compare.ts";
-import { type Goal, soughtText } from "./goal.ts";
+import { differences, identityOf, isNamed } from "../../../kubernetes/locate/compare.ts";
+import type { Goal } from "../../../kubernetes/locate/goal.ts";
+import { soughtText } from "./candidate.ts";
 import type { Rendered, Renders } from "./renders.ts";
 import type { AppInCluster } from "./wanted.ts";
 
@@ -19,10 +20,12 @@ export const definesApp = (object: KubeObject, known: readonly AppInCluster[]): 
   known.some((app) => isPartOf(app, object));
 
 /** The app as its parent's files define it, which the cluster may not have yet. null if they don't. */
-export const appInGit: (renders: Renders) => Promise<AppInCluster | null> = memoizeWeak(
-  async ({ search, before }: Renders) =>
-    search.parent === null ? null : definedBy(await before(search.parent), search.app),
-);
+export async function appInGit({ search, before }: Renders): Promise<AppInCluster | null> {
+  return search.parent === null ? null : definitionsIn(await before(search.parent))(search.app);
+}
+
+/** The same definition is the same value, so that it is rendered once. */
+const definitionsIn = memoizeWeak((parent: Rendered) => memoizeWeak((app: AppInCluster) => definedBy(parent, app)));
 
 export function definedBy(parent: Rendered, app: AppInCluster): AppInCluster | null {
   if (isRefusal(parent)) return null;

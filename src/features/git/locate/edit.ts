@@ -1,130 +1,177 @@
 // Turns assignments to a YAML document into splices of its text. All other characters stay as they are.
+import { isDeepStrictEqual } from "node:util";
+import { isJsonObject, type Json } from "../../../core/json/json.ts";
 import type { YamlList, YamlMap, YamlNode, YamlScalar } from "../../../core/ports/yaml-outline.ts";
 import type { Splice } from "../../../core/records/git.ts";
-import { childOf, type Path } from "./leaves.ts";
-import { scalarText, type Value } from "./scalar-text.ts";
+import { type Assignment, below, isScalar } from "../../../kubernetes/locate/assignments.ts";
+import {
+  blockLines,
+  byFirstStep,
+  columnAt,
+  detectLayout,
+  flowText,
+  type Layout,
+  layoutAfter,
+  lineEnd,
+  lineStart,
+  linesAfter,
+  membersIn,
+  valueLines,
+  withoutBlocks,
+} from "./new-text.ts";
+import { childOf, jsonOf, nodeAt } from "./nodes.ts";
+import {
+  beginsLine,
+  type Member,
+  membersOf,
+  removeFromBlock,
+  removeFromFlow,
+  removeLines,
+  withoutLeadingBlank,
+} from "./remove.ts";
+import { scalarText } from "./scalar-text.ts";
 
-export interface Assignment {
-  /** Missing maps are created. An index after the end of a list adds an item. */
-  readonly path: Path;
-  /** null removes the key's line, or else empties its value. */
-  readonly value: Value | null;
-}
-
-interface Layout {
-  readonly text: string;
-  readonly lineEnd: string;
-  /** The indentation of a map, and of a list, below its key. */
-  readonly mapIndent: string;
-  readonly listIndent: string;
-}
+type Collection = YamlMap | YamlList;
+type Splices = readonly Splice[] | null;
 
 /** `root` is undefined for a file without a document. null if a path leads through an alias or a scalar. */
-export function splicesFor(
-  text: string,
-  root: YamlNode | undefined,
-  all: readonly Assignment[],
-): readonly Splice[] | null {
-  const indentOf = (below: string) => new RegExp(`^( *)[\\w"'.-]+:\\r?\\n\\1${below}`, "m").exec(text)?.[2];
-  const layout: Layout = {
-    text,
-    lineEnd: text.includes("\r\n") ? "\r\n" : "\n",
-    mapIndent: indentOf("( +)\\w") ?? "  ",
-    listIndent: indentOf("( *)- ") ?? "  ",
-  };
-  if (root !== undefined) return edit(root, all, layout)?.toSorted((a, b) => a.offset - b.offset) ?? null;
-  const lines = [...(/[^\n\uFEFF]$/.test(text) ? [""] : []), ...blockLines(all, layout), ""];
-  return [{ offset: text.length, length: 0, text: lines.join(layout.lineEnd) }];
+export function splicesFor(text: string, root: YamlNode | undefined, all: readonly Assignment[]): Splices {
+  const layout = detectLayout(text);
+  if (root === undefined) {
+    const lines = [...(/[^\n\uFEFF]$/.test(text) ? [""] : []), ...blockLines(all, layout), ""];
+    return [{ offset: text.length, length: 0, text: lines.join(layout.lineEnd) }];
+  }
+  const parts = all.flatMap(({ path, value }) => below(path, differingParts(nodeAt(root, ...path), value)));
+  const splices = root.kind === "scalar" ? fill(root, parts, layout) : edit(root, parts, layout);
+  return (
+    splices &&
+    withoutLeadingBlank(
+      text,
+      splices.toSorted((a, b) => a.offset - b.offset),
+    )
+  );
 }
 
-function edit(node: YamlNode, all: readonly Assignment[], layout: Layout): readonly Splice[] | null {
-  if (node.kind === "scalar") return replace(node, all, layout);
+/** A map or a list that is there is changed member by member, so that the others keep their comments and quotes. */
+function differingParts(node: YamlNode | undefined, value: Json | undefined): readonly Assignment[] {
+  const wanted = membersIn(value);
+  if (
+    node === undefined ||
+    node.kind === "scalar" ||
+    wanted.length === 0 ||
+    isJsonObject(value) !== (node.kind === "map")
+  )
+    return [{ path: [], value }];
+  const old = membersIn(jsonOf(node));
+  const next = wanted.map(([, item]) => item);
+  const surplus = old.filter(([, item]) => !(isDeepStrictEqual(item, next[0]) && next.shift() !== undefined));
+  if (node.kind === "list" && next.length === 0) return surplus.map(([step]) => ({ path: [step], value: undefined }));
+  const [before, after] = [new Map(old), new Map(wanted)];
+  return [...new Set([...before.keys(), ...after.keys()])]
+    .filter((step) => !isDeepStrictEqual(before.get(step), after.get(step)))
+    .flatMap((step) => below([step], differingParts(childOf(node, step), after.get(step))));
+}
+
+function edit(node: Collection, all: readonly Assignment[], given: Layout): Splices {
   if (all.some(({ path }) => typeof path[0] !== (node.kind === "map" ? "string" : "number"))) return null;
-  const missing = all.filter(({ path, value }) => value !== null && childOf(node, path[0] ?? "") === undefined);
-  const parts = byFirstStep(all).map(([step, below]) => {
-    const child = childOf(node, step);
-    if (child === undefined) return [];
-    const isRemoved = below.every(({ path, value }) => value === null && path.length === 0);
-    return (isRemoved ? removeLine(node, child, layout) : null) ?? edit(child, below, layout);
+  const layout = node.block === undefined ? given : withoutBlocks(given);
+  const members = membersOf(node, layout.text);
+  const missing = all.filter(({ path, value }) => value !== undefined && childOf(node, path[0] ?? "") === undefined);
+  const gone = new Set<Member>();
+  const parts = byFirstStep(all).map(([step, inside]): Splices => {
+    const member = members.find((one) => one.node === childOf(node, step));
+    if (member === undefined) return [];
+    if (!isRemoved(member.node, inside, node)) return editMember(node, member, inside, layout);
+    const { node: child, start } = member;
+    const isEmptied = child.kind !== "scalar" && !child.isFlow && inside.every(({ path }) => path.length > 0);
+    if (!isEmptied || child.block !== undefined || node.kind === "list" || !beginsLine(layout.text, start)) {
+      gone.add(member);
+      return [];
+    }
+    // The comments between its members stay.
+    const rest = edit(child, inside, layout);
+    return rest && [removeLines(layout.text, start, start), ...rest];
   });
   if (parts.includes(null)) return null;
-  return [...parts.flatMap((part) => part ?? []), ...(missing.length === 0 ? [] : [append(node, missing, layout)])];
+  if (node.isFlow && gone.size === members.length && gone.size > 0 && missing.length > 0)
+    return [{ offset: node.start, length: node.end - node.start, text: flowText(missing) }];
+  const removed = members.filter((one) => gone.has(one));
+  return [
+    ...parts.flatMap((part) => part ?? []),
+    ...(node.isFlow ? removeFromFlow : removeFromBlock)(layout.text, members, removed),
+    ...(missing.length === 0 ? [] : [append(node, members, missing, layout)]),
+  ];
 }
 
-function replace(node: YamlScalar, all: readonly Assignment[], layout: Layout): readonly Splice[] | null {
-  const { start, end, style } = node;
-  const direct = all.find(({ path }) => path.length === 0);
-  if (direct === undefined && style === "empty") {
-    const column = /^[ -]*/.exec(layout.text.slice(lineStart(layout.text, start), start))?.[0].length ?? 0;
-    return [linesAfter(end, nestedLines(all, layout), column, layout)];
-  }
-  const nested = node.value === null && style === "plain" ? flowText(all) : null;
-  const text = direct === undefined ? nested : scalarText(direct.value ?? "", style);
-  return text === null ? null : [{ offset: start, length: end - start, text: style === "empty" ? ` ${text}` : text }];
+/** What is left empty goes too. `key: {}` and `key: []` were most likely there before anything was added, so they stay. */
+function isRemoved(node: YamlNode, all: readonly Assignment[], parent: Collection): boolean {
+  if (all.some(({ value }) => value !== undefined)) return false;
+  if (all.some(({ path }) => path.length === 0)) return true;
+  if (node.kind === "scalar" || (node.isFlow && !parent.isFlow)) return false;
+  const removed = byFirstStep(all).filter(([step, inside]) => {
+    const child = childOf(node, step);
+    return child !== undefined && isRemoved(child, inside, node);
+  });
+  return removed.length > 0 && removed.length === (node.kind === "map" ? node.entries : node.items).length;
 }
 
-function removeLine(parent: YamlMap | YamlList, child: YamlNode, { text }: Layout): readonly Splice[] | null {
-  const start = lineStart(text, child.start);
-  if (parent.isFlow || !/^ *\w+: +$/.test(text.slice(start, child.start)) || start === 0) return null;
-  const offset = lineEnd(text, start - (text[start - 2] === "\r" ? 2 : 1));
-  return [{ offset, length: lineEnd(text, child.end) - offset, text: "" }];
+function editMember(parent: Collection, member: Member, all: readonly Assignment[], layout: Layout): Splices {
+  const { node } = member;
+  const value = all.find(({ path }) => path.length === 0)?.value;
+  if (value === undefined && node.kind !== "scalar") return edit(node, all, layout);
+  if (value === undefined && node.kind === "scalar") return fill(node, all, layout, parent.isFlow);
+  const isLines = typeof value === "string" && !parent.isFlow && layout.takesBlock(value);
+  const inStyle = node.kind === "scalar" && isScalar(value) && !isLines ? scalarText(value, node.style) : null;
+  const isInFlow = parent.isFlow || (node.kind !== "scalar" && node.isFlow && node.block === undefined);
+  const text = inStyle ?? (isInFlow ? flowText(all) : null);
+  return [text === null ? rewrite(parent, member, all, layout) : replace(node, text)];
 }
 
-function append(node: YamlMap | YamlList, all: readonly Assignment[], layout: Layout): Splice {
+const replace = (node: YamlNode, text: string): Splice => ({
+  offset: node.start,
+  length: node.end - node.start,
+  text: node.kind === "scalar" && node.style === "empty" ? ` ${text}` : text,
+});
+
+/** Writes a map or a list where the value is null. */
+function fill(node: YamlScalar, all: readonly Assignment[], layout: Layout, isInFlow = false): Splices {
+  if (node.value !== null || all.every(({ value }) => value === undefined)) return null;
+  if (node.style === "plain" || (node.style === "empty" && isInFlow)) return [replace(node, flowText(all))];
+  if (node.style !== "empty") return null;
+  const column = /^[ -]*/.exec(layout.text.slice(lineStart(layout.text, node.start), node.start))?.[0].length ?? 0;
+  const lines = valueLines(all, false, layoutAfter(node.end, column, layout)).slice(1);
+  return [linesAfter(node.end, lines, column, layout)];
+}
+
+/** Replaces all that follows the key or the dash, except the lines at both ends that stay the same. */
+function rewrite(parent: Collection, { start, end }: Member, all: readonly Assignment[], layout: Layout): Splice {
   const { text } = layout;
-  const last = node.kind === "map" ? node.entries.at(-1)?.value : node.items.at(-1);
-  const first = node.kind === "map" ? node.entries[0]?.keyStart : node.items[0]?.start;
-  const before = (offset: number) => text.slice(lineStart(text, offset), offset).replace("\uFEFF", "");
-  if (!node.isFlow) return linesAfter(node.end, blockLines(all, layout), before(node.start).length, layout);
+  const head =
+    parent.kind === "list" ? "-" : /^(?:"(?:[^"\\]|\\.)*"|'[^']*')?.*?:(?=\s|$)/.exec(text.slice(start, end))?.[0];
+  const [from, to, column] = [start + (head ?? "").length, lineEnd(text, end), columnAt(text, start)];
+  const [first = "", ...lines] = valueLines(all, parent.kind === "list", layoutAfter(end, column, layout));
+  const written = first + text.slice(end, to) + linesAfter(end, lines, column, layout).text;
+  const [old = [], now = []] = [text.slice(from, to), written].map((one) => one.split(/(?=\r\n|(?<!\r)\n)/));
+  let offset = from;
+  while (old.length > 0 && old[0] === now[0]) {
+    offset += old.shift()?.length ?? 0;
+    now.shift();
+  }
+  while (old.length > 0 && old.at(-1) === now.at(-1)) for (const side of [old, now]) side.pop();
+  return { offset, length: old.join("").length, text: now.join("") };
+}
+
+function append(node: Collection, members: readonly Member[], all: readonly Assignment[], layout: Layout): Splice {
+  const { text } = layout;
+  const [first, last] = [members[0], members.at(-1)];
+  if (!node.isFlow) {
+    const column = columnAt(text, node.start);
+    return linesAfter(node.end, blockLines(all, layoutAfter(node.end, column, layout)), column, layout);
+  }
   const inside = flowText(all).slice(1, -1);
   if (last === undefined || first === undefined) return { offset: node.start + 1, length: 0, text: inside };
-  const gap = before(first).trim() === "" ? layout.lineEnd + before(first) : " ";
+  const gap = beginsLine(text, first.start)
+    ? layout.lineEnd + text.slice(lineStart(text, first.start), first.start)
+    : " ";
   return { offset: last.end, length: 0, text: `,${gap}${inside}` };
-}
-
-function linesAfter(offset: number, lines: readonly string[], column: number, layout: Layout): Splice {
-  const text = lines.map((line) => layout.lineEnd + " ".repeat(column) + line).join("");
-  return { offset: lineEnd(layout.text, offset), length: 0, text };
-}
-
-function blockLines(all: readonly Assignment[], layout: Layout): readonly string[] {
-  return byFirstStep(all.filter(({ value }) => value !== null)).flatMap(([step, below]) => {
-    const head = typeof step === "number" ? "-" : `${scalarText(step, "plain")}:`;
-    const direct = below.find(({ path }) => path.length === 0);
-    if (direct !== undefined) return [`${head} ${scalarText(direct.value ?? "", "plain")}`];
-    if (typeof step === "string") return [head, ...nestedLines(below, layout)];
-    return blockLines(below, layout).map((line, index) => (index === 0 ? `- ${line}` : `  ${line}`));
-  });
-}
-
-function nestedLines(all: readonly Assignment[], layout: Layout): readonly string[] {
-  const indent = typeof all[0]?.path[0] === "number" ? layout.listIndent : layout.mapIndent;
-  return blockLines(all, layout).map((line) => indent + line);
-}
-
-/** As JSON, which is right in a JSON file and in YAML's flow style. */
-function flowText(all: readonly Assignment[]): string {
-  const direct = all.find(({ path }) => path.length === 0);
-  if (direct !== undefined) return scalarText(direct.value ?? "", "double") ?? "";
-  const parts = byFirstStep(all.filter(({ value }) => value !== null)).map(([step, below]) =>
-    typeof step === "number" ? flowText(below) : `${JSON.stringify(step)}: ${flowText(below)}`,
-  );
-  return typeof all[0]?.path[0] === "number" ? `[${parts.join(", ")}]` : `{${parts.join(", ")}}`;
-}
-
-function byFirstStep(all: readonly Assignment[]): readonly (readonly [Path[number], readonly Assignment[]])[] {
-  return [...Map.groupBy(all, ({ path }) => path[0] ?? "")].map(([step, group]) => [
-    step,
-    group.map(({ path, value }) => ({ path: path.slice(1), value })),
-  ]);
-}
-
-export const lineStart = (text: string, offset: number): number =>
-  offset === 0 ? 0 : text.lastIndexOf("\n", offset - 1) + 1;
-
-/** Where the line ends, before its CR or LF. */
-export function lineEnd(text: string, offset: number): number {
-  const feed = text.indexOf("\n", offset);
-  if (feed === -1) return text.length;
-  return text[feed - 1] === "\r" ? feed - 1 : feed;
 }

@@ -7,8 +7,8 @@ import { maskFields } from "../../../core/secrets/secret-fields.ts";
 import { maskSpans, type Span } from "../../../core/secrets/secret-spans.ts";
 import { maskText, redactedMask } from "../../../core/secrets/secrets.ts";
 import { visible } from "../../../core/text/visible.ts";
-import { lineEnd, lineStart } from "./edit.ts";
-import { jsonOf, leavesOf, textIn } from "./leaves.ts";
+import { lineEnd, lineStart } from "./new-text.ts";
+import { jsonOf, scalarsIn, textIn } from "./nodes.ts";
 import type { EditedFile } from "./sources.ts";
 
 const maxLineLength = 240;
@@ -26,6 +26,12 @@ export function fileChange(file: EditedFile, after: readonly YamlNode[], hidden:
     const stays =
       removed.length > 0 &&
       before.text.slice(removed[0]?.start, removed[0]?.end) === text.slice(added[0]?.start, added[0]?.end);
+    // The first lines of a file are removed up to the start of one.
+    const endsAtStart = hunk.after.start === hunk.after.end && hunk.after.start === lineStart(text, hunk.after.start);
+    if (endsAtStart && hunk.before.end === lineStart(before.text, hunk.before.end) && hunk.before.start <= 1)
+      return removed
+        .filter(({ start }) => start < hunk.before.end)
+        .map((line) => `-${shown(before.text, line, hunk.before, secrets.before)}`);
     return [
       ...removed.slice(stays ? 1 : 0).map((line) => `-${shown(before.text, line, hunk.before, secrets.before)}`),
       ...added.slice(stays ? 1 : 0).map((line) => `+${shown(text, line, hunk.after, secrets.after)}`),
@@ -85,7 +91,7 @@ function shown(text: string, line: Span, change: Span, secrets: readonly Span[])
 function secretSpans(documents: readonly YamlNode[], hidden: readonly string[]): readonly Span[] {
   return documents.flatMap((document) => {
     const masked = maskFields(jsonOf(document), redactedMask);
-    return leavesOf(document)
+    return scalarsIn(document)
       .filter(({ path, node }) => {
         const data = path.findIndex((step) => step === "data" || step === "stringData");
         const isInSecret = data >= 0 && textIn(document, ...path.slice(0, data), "kind") === "Secret";

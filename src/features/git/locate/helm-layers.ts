@@ -1,34 +1,54 @@
 // Lists the sets of Helm values that an app has, the one that wins first, and says which are the app's own.
 import { basename, dirname } from "node:path/posix";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
-import { below, type Input, isValues } from "./candidate.ts";
-import type { Assignment } from "./edit.ts";
+import { type Assignment, assigned, below, isScalar, type Path } from "../../../kubernetes/locate/assignments.ts";
+import type { Goal } from "../../../kubernetes/locate/goal.ts";
+import type { Layer } from "../../../kubernetes/locate/layers.ts";
+import { leavesOf } from "../../../kubernetes/locate/leaves.ts";
+import { valuesCandidates } from "../../../kubernetes/locate/values.ts";
+import { type Candidate, type Input, isValues } from "./candidate.ts";
 import type { Written } from "./in-place.ts";
-import { itemsIn, type Leaf, leavesOf, nodeAt, type Path, textIn } from "./leaves.ts";
+import { isAliasAt, itemsIn, jsonAt, jsonOf, nodeAt, textIn } from "./nodes.ts";
 import { isWithin } from "./readers.ts";
 
 /** One set of values: a file, or the values or parameters in the app's definition. */
-export interface Layer {
+interface WrittenLayer extends Layer {
   readonly input: Input;
   readonly document: YamlNode | undefined;
-  readonly leaves: readonly Leaf[];
   /** From paths among the values to paths in the document. */
   readonly place: (all: readonly Assignment[]) => readonly Assignment[];
-  readonly isOwn: boolean;
 }
 
 /** `definitions`: the Application or HelmRelease in the parent's files, and patches of it. */
-export function layersOf(inputs: readonly Input[], definitions: readonly Written[]): readonly Layer[] {
+export function helmCandidates(
+  inputs: readonly Input[],
+  definitions: readonly Written[],
+  goal: Goal,
+): readonly Candidate[] {
+  const read = inputs.flatMap(({ valuesRead = [] }) => valuesRead);
+  return valuesCandidates(layersOf(inputs, definitions), read, goal).map(
+    ({ layer, assignments, tier, fit, ...one }) => {
+      const { input, document, place } = layer;
+      const path = place([{ path: one.path, value: "" }]).at(-1)?.path ?? [];
+      const isAlias = tier === "written" && isAliasAt(document, path);
+      return { input, document, path, assignments: place(assignments), tier: isAlias ? "alias" : tier, fit };
+    },
+  );
+}
+
+function layersOf(inputs: readonly Input[], definitions: readonly Written[]): readonly WrittenLayer[] {
   const files = inputs.filter((input) => !input.isParents && isValues(input));
   const inline = definitions.flatMap((one) => inlineLayers(one, files));
   const own = ownFiles(files, inline);
-  const inFiles = files.map((input): Layer => {
+  const inFiles = files.map((input): WrittenLayer => {
     const [document] = input.documents;
     const prefix = input.subchart === undefined ? [] : [input.subchart];
     return {
       input,
       document,
-      leaves: leavesOf(document, prefix, prefix),
+      values: document && assigned({}, [{ path: prefix, value: jsonOf(document) }]),
+      isParents: false,
+      isLocked: input.locked !== null,
       place: (all) => all.map(({ path, value }) => ({ path: path.slice(prefix.length), value })),
       isOwn: own.includes(input),
     };
@@ -46,23 +66,27 @@ export function withParentsBases(inputs: readonly Input[]): readonly Input[] {
 const commonName = /(^|[/._-])(common|base|globals?|defaults?|shared)(\/[^/]*|[._-][^/]*)$/i;
 
 /** The last values file, and those in its folder that are no wider: `values.yaml` is wider than `values-prod.yaml`. */
-function ownFiles(files: readonly Input[], inline: readonly Layer[]): readonly Input[] {
+function ownFiles(files: readonly Input[], inline: readonly WrittenLayer[]): readonly Input[] {
   const given = files.filter(({ role }) => role === "values");
   // Without values of its own, the chart's defaults are all that an app has.
   if (given.length === 0)
-    return inline.some(({ leaves }) => leaves.length > 0) ? [] : files.filter(({ subchart }) => subchart === undefined);
+    return inline.some(({ values }) => leavesOf(values).length > 0)
+      ? []
+      : files.filter(({ subchart }) => subchart === undefined);
   const usable = given.filter(({ locked, isBase, path }) => locked === null && !isBase && !commonName.test(path));
   const last = usable[0]?.path ?? "";
   const isWider = (path: string) => /^values\.ya?ml$/.test(basename(path)) && !basename(last).startsWith("secret");
   return usable.filter(({ path }) => path === last || (isWithin(path, dirname(last)) && !isWider(path)));
 }
 
-function inlineLayers({ input, document, prefix, node }: Written, files: readonly Input[]): readonly Layer[] {
-  const values = (...path: Path): Layer => ({
+function inlineLayers({ input, document, prefix, node }: Written, files: readonly Input[]): readonly WrittenLayer[] {
+  const values = (...path: Path): WrittenLayer => ({
     input,
     document,
     isOwn: !input.isBase,
-    leaves: leavesOf(nodeAt(node, ...path)),
+    isParents: true,
+    isLocked: input.locked !== null,
+    values: jsonAt(node, ...path),
     place: (all) => below([...prefix, ...path], all),
   });
   if (textIn(node, "kind") === "HelmRelease") return [values("spec", "values")];
@@ -87,22 +111,25 @@ function inlineLayers({ input, document, prefix, node }: Written, files: readonl
   });
 }
 
-function parameterLayer(items: readonly YamlNode[], prefix: Path): Pick<Layer, "leaves" | "place"> {
+function parameterLayer(items: readonly YamlNode[], prefix: Path): Pick<WrittenLayer, "values" | "place"> {
   const names = items.map((item) => textIn(item, "name"));
   const place = ({ path, value }: Assignment, count: number): readonly Assignment[] => {
     const index = names.indexOf(path.join("."));
+    if (value === undefined) return index === -1 ? [] : [{ path: [...prefix, index], value }];
+    if (!isScalar(value)) return [];
     const named = index === -1 ? [{ path: ["name"], value: path.join(".") }] : [];
     // A parameter is a text. Without `forceString`, Helm makes a number of a tag such as 123.
     const forced =
       index === -1 && typeof value === "string" && /^\d+$/.test(value) ? [{ path: ["forceString"], value: true }] : [];
     return below(
       [...prefix, index === -1 ? items.length + count : index],
-      [...named, ...forced, { path: ["value"], value: String(value ?? "") }],
+      [...named, ...forced, { path: ["value"], value: String(value) }],
     );
   };
   return {
-    leaves: items.flatMap((item, index) =>
-      leavesOf(nodeAt(item, "value"), names[index]?.split("."), names[index]?.split(".")),
+    values: assigned(
+      {},
+      items.map((item) => ({ path: textIn(item, "name").split("."), value: jsonAt(item, "value") })),
     ),
     place: (all) => all.flatMap(place),
   };

@@ -1,10 +1,13 @@
 // Finds candidates in manifests, patches and other files where the value itself is written.
 import { textAt } from "../../../core/json/json.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
-import { below, type Candidate, type Input, isValues } from "./candidate.ts";
-import type { Goal } from "./goal.ts";
-import { indexedPath, itemsIn, leavesOf, nodeAt, type Path, textIn } from "./leaves.ts";
-import { matchesIn } from "./matches.ts";
+import { below, type Path } from "../../../kubernetes/locate/assignments.ts";
+import { pathToWrite } from "../../../kubernetes/locate/fields.ts";
+import { changesScalar, type Goal } from "../../../kubernetes/locate/goal.ts";
+import { leavesOf } from "../../../kubernetes/locate/leaves.ts";
+import { matchesIn } from "../../../kubernetes/locate/matches.ts";
+import { type Candidate, type Input, isValues } from "./candidate.ts";
+import { isAliasAt, itemsIn, jsonOf, nodeAt, textIn } from "./nodes.ts";
 import type { Search } from "./wanted.ts";
 
 export interface Written {
@@ -52,13 +55,19 @@ export function inPlaceCandidates(inputs: readonly Input[], goal: Goal, search: 
 }
 
 function inWorkload({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
-  const path = indexedPath(node, goal.path);
+  const path = pathToWrite(jsonOf(node), goal.path);
   if (path === null) return [];
   const found = nodeAt(node, ...path);
-  const isMissing = found === undefined && input.role === "manifest" && !input.isBase;
-  if (!isMissing && (found?.kind !== "scalar" || (found.value ?? undefined) !== goal.current)) return [];
-  const ownTier = found?.kind === "scalar" && found.style === "alias" ? "alias" : "written";
-  const tier = isMissing ? "guess" : input.isBase ? "base" : ownTier;
+  const isMissing = found === undefined && goal.value !== undefined && input.role === "manifest" && !input.isBase;
+  const isThere =
+    goal.kind === "other" && !changesScalar(goal)
+      ? found !== undefined && input.role === "manifest"
+      : found !== undefined &&
+        (found.kind === "scalar" ? (found.value ?? undefined) : (found.block?.value ?? null)) === goal.current;
+  if (!isMissing && !isThere) return [];
+  const ownTier = isAliasAt(node, path) ? "alias" : "written";
+  const isNew = goal.kind === "other" && goal.current === undefined;
+  const tier = isMissing && !isNew ? "guess" : input.isBase ? "base" : ownTier;
   const assignments = below(prefix, [{ path, value: goal.value }]);
   const fit = textIn(node, "metadata", "name") === goal.names[0] ? 20 : 18;
   const here: Candidate = { input, document, path: [...prefix, ...path], assignments, tier, fit };
@@ -67,7 +76,7 @@ function inWorkload({ input, document, prefix, node }: Written, goal: Goal): rea
 }
 
 function byValue({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
-  return matchesIn(leavesOf(node), goal)
+  return matchesIn(leavesOf(jsonOf(node)), goal)
     .filter(
       ({ isUnset, leaf }) =>
         !isUnset &&
@@ -76,7 +85,7 @@ function byValue({ input, document, prefix, node }: Written, goal: Goal): readon
     )
     .flatMap(({ leaf, attempts, fit }) =>
       attempts.map((attempt): Candidate => {
-        const tier = input.isBase ? "base" : leaf.node.style === "alias" ? "alias" : "written";
+        const tier = input.isBase ? "base" : isAliasAt(node, leaf.path) ? "alias" : "written";
         return { input, document, path: [...prefix, ...leaf.path], assignments: below(prefix, attempt), tier, fit };
       }),
     );

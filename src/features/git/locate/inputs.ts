@@ -1,17 +1,18 @@
 // Reads the files of an app, or of its parent, that may hold a field's value.
 import { readdir } from "node:fs/promises";
-import { join } from "node:path/posix";
+import { dirname, join } from "node:path/posix";
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { textAt } from "../../../core/json/json.ts";
 import type { RenderInput } from "../../../core/ports/rendering.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import type { Goal } from "../../../kubernetes/locate/goal.ts";
+import { valuesReadBy } from "../../../kubernetes/locate/passed-through.ts";
 import { baseTest } from "./bases.ts";
-import { type Input, isValues } from "./candidate.ts";
-import { type Goal, placesFor, soughtText } from "./goal.ts";
-import { itemsIn, textIn } from "./leaves.ts";
-import { reads } from "./readers.ts";
+import { type Input, isValues, placesFor, soughtText } from "./candidate.ts";
+import { itemsIn, textIn } from "./nodes.ts";
+import { filesIn, reads } from "./readers.ts";
 import type { Renders } from "./renders.ts";
-import { type Edits, readSource } from "./sources.ts";
+import { type Edits, readInTree, readSource } from "./sources.ts";
 import type { AppInCluster, Search } from "./wanted.ts";
 
 type Listed = RenderInput & Pick<Input, "subchart">;
@@ -50,9 +51,18 @@ export async function readInputs(
           : ownNeedles(search, file, goal);
     const source = await readSource(search, file.path, edits, needles);
     if (source === null || isRefusal(source)) return source ?? [];
-    return [{ ...file, ...source, locked: source.locked ?? checkChartIsRead(app), isParents, isBase: isBase(file) }];
+    const isChart = file.role === "defaults" && !isParents && goal.kind === "other";
+    const valuesRead = isChart ? await readByTemplates(search, file) : [];
+    const locked = source.locked ?? checkChartIsRead(app);
+    return [{ ...file, ...source, locked, isParents, isBase: isBase(file), valuesRead }];
   });
   return inputs.find(isRefusal) ?? inputs.flatMap((one) => (isRefusal(one) ? [] : one));
+}
+
+async function readByTemplates({ trees: [{ directory }] }: Search, { path, subchart }: Listed) {
+  const files = await filesIn(directory, join(dirname(path), "templates"));
+  const texts = await mapConcurrently(files, 8, async (file) => (await readInTree(directory, file))?.toString() ?? "");
+  return valuesReadBy(texts, subchart === undefined ? [] : [subchart]);
 }
 
 function ownNeedles({ workload }: Search, { role }: RenderInput, goal: Goal): readonly string[] {

@@ -1,12 +1,12 @@
 // Finds candidates in the `images` and `replicas` of a kustomization, or of a Flux Kustomization.
 import { dirname } from "node:path/posix";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
-import { below, type Candidate } from "./candidate.ts";
-import type { Assignment } from "./edit.ts";
-import { fitOf, type Goal } from "./goal.ts";
-import { parseImage } from "./image.ts";
+import { type Assignment, below } from "../../../kubernetes/locate/assignments.ts";
+import { fitOf, type Goal } from "../../../kubernetes/locate/goal.ts";
+import { parseImage } from "../../../kubernetes/locate/image.ts";
+import type { Candidate } from "./candidate.ts";
 import type { Written } from "./in-place.ts";
-import { itemsIn, textIn } from "./leaves.ts";
+import { itemsIn, textIn } from "./nodes.ts";
 
 /** The entries that name the image. */
 export function imageEntries({ input, document, prefix, node }: Written, goal: Goal): readonly Candidate[] {
@@ -15,7 +15,7 @@ export function imageEntries({ input, document, prefix, node }: Written, goal: G
   return itemsIn(node, "images").flatMap((entry, index): readonly Candidate[] => {
     if ((textIn(entry, "newName") || textIn(entry, "name")) !== from.name) return [];
     const assignments = below([...prefix, "images", index], entryChange(entry, goal));
-    const path = assignments.findLast(({ value }) => value !== null)?.path ?? [];
+    const path = assignments.findLast(({ value }) => value)?.path ?? [];
     return [{ input, document, path, assignments, tier: input.isBase ? "base" : "written", fit: 30 }];
   });
 }
@@ -23,8 +23,10 @@ export function imageEntries({ input, document, prefix, node }: Written, goal: G
 /** Kustomize drops the old tag and the old digest as soon as an entry has one of the two. */
 function entryChange(entry: YamlNode | undefined, goal: Goal): readonly Assignment[] {
   const [from, to] = [parseImage(String(goal.current)), parseImage(String(goal.value))];
+  // A key is removed only where it has a line to itself.
+  const hasOwnLine = (key: string) => entry?.kind === "map" && !entry.isFlow && entry.entries[0]?.key !== key;
   const set = (key: string, value: string) =>
-    textIn(entry, key) === value ? [] : [{ path: [key], value: value || null }];
+    textIn(entry, key) === value ? [] : [{ path: [key], value: value === "" && hasOwnLine(key) ? undefined : value }];
   const hasDigestInTag = textIn(entry, "newTag").includes("@") && to.tag !== "";
   const version = hasDigestInTag ? set("newTag", to.version) : [...set("newTag", to.tag), ...set("digest", to.digest)];
   return [...(from.name === to.name ? [] : set("newName", to.name)), ...(from.version === to.version ? [] : version)];

@@ -1,31 +1,54 @@
 // Finds where a workload's fields are written in a repository, and proves the edit by rendering it.
-import { textAt } from "../../../core/json/json.ts";
+import { at, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { FileChange } from "../../../core/records/git.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { maskFields } from "../../../core/secrets/secret-fields.ts";
 import { redactedMask } from "../../../core/secrets/secrets.ts";
+import { isNamed } from "../../../kubernetes/locate/compare.ts";
+import { fieldsFor } from "../../../kubernetes/locate/field-changes.ts";
+import { hasValue, valueIn, type WantedField } from "../../../kubernetes/locate/fields.ts";
+import { type Goal, goalOf } from "../../../kubernetes/locate/goal.ts";
+import { leavesOf } from "../../../kubernetes/locate/leaves.ts";
 import { automationOfApp } from "./automation.ts";
+import { placesFor } from "./candidate.ts";
 import { candidatesAtPlace, candidatesFor } from "./candidates.ts";
-import { type Chosen, choose } from "./choose.ts";
-import { isNamed } from "./compare.ts";
+import { type Chosen, chooseEdit } from "./choose.ts";
 import { appInGit, isInDefinition } from "./definitions.ts";
 import { fileChange } from "./file-change.ts";
-import { type Goal, goalOf, hasValue, placesFor, valueIn } from "./goal.ts";
 import { readInputs } from "./inputs.ts";
 import type { Trial } from "./prove.ts";
-import { alreadySo, automated, autoscaled, noPlace, notRendered, renderFailed } from "./refusals.ts";
+import { alreadySo, automated, autoscaled, notRendered, renderFailed } from "./refusals.ts";
 import { openRenders, type Renders } from "./renders.ts";
 import type { AppInCluster, Located, Search } from "./wanted.ts";
 
-export async function locate(search: Search): Promise<Located | Refusal> {
-  const renders = openRenders(search);
-  const original = await workloadInGit(renders);
-  if (isRefusal(original)) return original;
+export interface OpenSearch {
+  /** The workload as the head of the branch gives it. */
+  present(fields: readonly WantedField[]): Promise<KubeObject | Refusal>;
+  locate(fields: readonly WantedField[]): Promise<Located | Refusal>;
+}
+
+/** Its calls share their renders. */
+export function openSearch(search: Omit<Search, "fields">): OpenSearch {
+  const renders = openRenders({ ...search, fields: [] });
+  return {
+    present: (fields) => workloadInGit(renders, fields),
+    async locate(fields) {
+      const original = await workloadInGit(renders, fields);
+      if (isRefusal(original)) return original;
+      return changeFields({ ...renders, search: { ...search, fields: fieldsFor(original, fields) } }, original);
+    },
+  };
+}
+
+export const locate = (search: Search): Promise<Located | Refusal> => openSearch(search).locate(search.fields);
+
+async function changeFields(renders: Renders, original: KubeObject): Promise<Located | Refusal> {
+  const { search } = renders;
   let last: Chosen | null = null;
   let isConfigured = false;
   for (const [index, field] of search.fields.entries()) {
-    const workload: KubeObject = last?.proof.workload ?? original;
+    const workload: KubeObject = last?.workload ?? original;
     if (hasValue(workload, field)) continue;
     const goal = goalOf(field, workload);
     isConfigured ||= placesFor(search, goal).length > 0;
@@ -35,7 +58,7 @@ export async function locate(search: Search): Promise<Located | Refusal> {
     last = chosen;
   }
   if (last === null) return alreadySo(search);
-  const hidden = [original, last.proof.workload].flatMap((workload) => secretFields(workload, search));
+  const hidden = [original, last.workload].flatMap((workload) => secretFields(workload, search));
   const files: FileChange[] = [];
   for (const file of last.edits.values()) {
     const after = await search.manifests.outline(file.text);
@@ -43,10 +66,10 @@ export async function locate(search: Search): Promise<Located | Refusal> {
     if (after === null) throw new Error("an edit that renders has left a file that is no YAML");
     files.push(fileChange(file, after, hidden));
   }
-  return { files, renders: last.proof.renders };
+  return { files, renders: last.renders };
 }
 
-async function workloadInGit(renders: Renders): Promise<KubeObject | Refusal> {
+async function workloadInGit(renders: Renders, fields: readonly WantedField[]): Promise<KubeObject | Refusal> {
   const { search } = renders;
   const workloadOf = async (app: AppInCluster): Promise<KubeObject | Refusal> => {
     const objects = await renders.before(app);
@@ -55,7 +78,7 @@ async function workloadInGit(renders: Renders): Promise<KubeObject | Refusal> {
     return found.length === 1 && found[0] !== undefined ? found[0] : notRendered(search, found.length);
   };
   const workload = await workloadOf(search.app);
-  if (isRefusal(workload) || !search.fields.some((field) => isInDefinition(search.app, goalOf(field, workload))))
+  if (isRefusal(workload) || !fields.some((field) => isInDefinition(search.app, goalOf(field, workload))))
     return workload;
   // The parent's files may be ahead of the app's definition in the cluster.
   const inGit = await appInGit(renders);
@@ -77,15 +100,13 @@ async function changeField(renders: Renders, goal: Goal, trial: Trial): Promise<
   const places = placesFor(search, goal);
   const isAtPlace = places.length > 0;
   const candidates = isAtPlace ? places.flatMap((place) => candidatesAtPlace(place, found, inputs, goal)) : found;
-  const result = await choose(renders, { goal, candidates, trial, isAtPlace });
-  if (result.kind !== "none") return result;
   const notes = [
     isAtPlace && "Only the place that the configuration names was tried.",
     parent === null &&
       isInDefinition(app, goal) &&
       "The app's own definition may set it, and no app deploys that from this branch.",
   ];
-  return noPlace(search, goal, result.rejected, notes.filter(Boolean).join(" "));
+  return chooseEdit(renders, { goal, candidates, trial, isAtPlace, note: notes.filter(Boolean).join(" ") });
 }
 
 async function hasAutoscaler({ search, before }: Renders): Promise<boolean> {
@@ -99,7 +120,9 @@ async function hasAutoscaler({ search, before }: Renders): Promise<boolean> {
 /** A value can have a secret name in the workload and a harmless one in the file. */
 function secretFields(workload: KubeObject, { fields }: Search): readonly string[] {
   const masked = maskFields(workload, redactedMask);
-  return fields
-    .filter((field) => valueIn(masked, field) !== valueIn(workload, field))
-    .map((field) => String(valueIn(workload, field)));
+  return fields.flatMap((field) =>
+    leavesOf(valueIn(workload, field))
+      .filter(({ path, value }) => at(valueIn(masked, field), ...path) !== value)
+      .map(({ value }) => String(value)),
+  );
 }

@@ -3,13 +3,14 @@ import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
-import { type Comparison, compare, isNamed } from "./compare.ts";
-import { type Difference, describe, differencesIn, isInherent, isWanted } from "./consequences.ts";
+import { type Comparison, compare } from "../../../kubernetes/locate/compare.ts";
+import { describe, unwantedDifferences } from "../../../kubernetes/locate/consequences.ts";
+import type { WantedField } from "../../../kubernetes/locate/fields.ts";
+import { checkRender, doesMore, type Failed, misses } from "../../../kubernetes/locate/prove.ts";
 import { appInGit, changesOnlySettings, definedBy, definesApp, isPartOf } from "./definitions.ts";
-import { hasValue } from "./goal.ts";
 import type { Rendered, Renders } from "./renders.ts";
 import type { Edits } from "./sources.ts";
-import type { AppInCluster, AppRender, WantedField } from "./wanted.ts";
+import type { AppInCluster, AppRender } from "./wanted.ts";
 
 export interface Trial {
   readonly edits: Edits;
@@ -25,16 +26,6 @@ export interface Proved {
   readonly workload: KubeObject;
 }
 
-export interface Failed {
-  readonly kind: "failed";
-  /** Completes "The edit …". */
-  readonly says: string;
-  /** The place is right, but the edit does more or can't be checked. */
-  readonly setsField: boolean;
-}
-
-const misses = (says: string): Failed => ({ kind: "failed", says, setsField: false });
-const doesMore = (says: string): Failed => ({ kind: "failed", says, setsField: true });
 const titleOf = ({ title }: AppInCluster): string => title ?? "an app that you can't read";
 const maxOtherApps = 30;
 
@@ -52,7 +43,7 @@ export async function prove(renders: Renders, trial: Trial): Promise<Proved | Fa
   if (readers.length > maxOtherApps) return doesMore(`is in a file that more than ${maxOtherApps} other apps read`);
   const changed: AppRender[] = [];
   for (const other of [...parents, ...readers]) {
-    const result = await compared(renders, other, await renders.after(other, trial.edits), () => false);
+    const result = await compared(renders, other, await renders.after(other, trial.edits), []);
     if (result === null) return doesMore(`may change ${titleOf(other)}, which can't be rendered or gets other objects`);
     const foreign = result.changed.filter((pair) => other !== parent || !isPartOf(app, pair.after));
     if (foreign.length > 0 && !trial.isConfigured) return doesMore(`also changes ${titleOf(other)}`);
@@ -76,18 +67,13 @@ async function proveOwn(renders: Renders, trial: Trial, parent: AppInCluster | u
   const after = await renders.after(now, trial.edits);
   if (isRefusal(after))
     return misses(app.title === null ? "makes the render fail" : `fails with “${oneLine(after.message, 160)}”`);
-  const workload = after.find((object) => isNamed(object, search.workload));
-  if (workload === undefined || !trial.fields.every((field) => hasValue(workload, field)))
-    return misses("does not give the wanted value");
-  const own = await compared(renders, old, after, (one) => isWanted(one, search));
-  if (own === null) return doesMore("adds, removes or renames an object");
-  const extras = differencesIn(own).filter((one) => !isWanted(one, search) && !isInherent(one, own.changed, search));
+  const own = await checkRender(after, () => compared(renders, old, after, search.fields), search, trial.fields);
+  if (own.kind === "failed") return own;
+  const { extras, comparison, workload } = own;
   if (extras[0] !== undefined && !trial.isConfigured)
     return doesMore(`also changes ${app.title === null ? "another field" : describe(extras[0])}`);
   if (extras.some((one) => definesApp(one.after, search.others))) return doesMore("changes another app's definition");
-  if (!own.changed.some((pair) => isNamed(pair.after, search.workload)))
-    return misses("changes nothing that stays the same from one render to the next");
-  return { kind: "proved", renders: [{ app, ...own }], workload };
+  return { kind: "proved", renders: [{ app, ...comparison }], workload };
 }
 
 /** Renders once more only if there are differences besides the expected ones, since those may be random. */
@@ -95,12 +81,12 @@ async function compared(
   renders: Renders,
   app: AppInCluster,
   after: Rendered,
-  isExpected: (one: Difference) => boolean,
+  fields: readonly WantedField[],
 ): Promise<Comparison | null> {
   const before = await renders.before(app);
   if (isRefusal(before) || isRefusal(after)) return null;
   const plain = compare(before, before, after);
-  if (plain !== null && differencesIn(plain).every(isExpected)) return plain;
+  if (plain !== null && unwantedDifferences(plain, { ...renders.search, fields }).length === 0) return plain;
   const again = await renders.again(app);
   return isRefusal(again) ? null : compare(before, again, after);
 }

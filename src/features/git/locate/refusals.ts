@@ -1,28 +1,11 @@
 // Says why no place in the repository is changed, and how the configuration can name one.
 import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
+import { describeRejected, type Rejected } from "../../../kubernetes/locate/choose.ts";
+import { fieldName, type Goal, workloadName } from "../../../kubernetes/locate/goal.ts";
 import type { Candidate } from "./candidate.ts";
-import type { Goal } from "./goal.ts";
-import { dottedPath } from "./leaves.ts";
+import { dottedPath } from "./nodes.ts";
 import type { Search } from "./wanted.ts";
-
-export interface Rejected {
-  readonly candidate: Candidate;
-  /** Completes "The edit …". */
-  readonly says: string;
-  /** The value is known to come from there. */
-  readonly setsField: boolean;
-}
-
-const maxShown = 5;
-
-const workloadName = ({ workload }: Search): string => `${workload.kind} ${workload.namespace}/${workload.name}`;
-
-function fieldName(goal: Goal, search: Search): string {
-  const steps = goal.path.map((step) => (typeof step === "object" ? step.name : step));
-  const field = goal.kind === "other" ? steps.slice(-3).join(".") : `the ${goal.kind}`;
-  return `${field} of ${workloadName(search)}`;
-}
 
 function placeName({ input, document, path }: Candidate, { app, parent }: Search): string {
   if ((input.isParents ? parent : app)?.title === null) return "a file of an app that you can't read";
@@ -60,19 +43,9 @@ export const renderFailed = (search: Search, refusal: Refusal): Refusal =>
         "Ask somebody who can read the app to try it.",
       );
 
-export function noPlace(search: Search, goal: Goal, rejected: readonly Rejected[], note: string): Refusal {
-  const likely = rejected.filter(({ setsField }) => setsField);
-  const shown = likely.length > 0 ? likely : rejected.filter(({ candidate }) => candidate.tier !== "guess");
-  const lines = [
-    ...new Set(shown.map(({ candidate, says }) => `An edit of ${placeName(candidate, search)} ${oneLine(says, 200)}.`)),
-  ];
-  const more = lines.length > maxShown ? [`There are ${lines.length - maxShown} more candidates.`] : [];
-  const message = [
-    `No place in Git changes only ${fieldName(goal, search)}.`,
-    note,
-    ...lines.slice(0, maxShown),
-    ...more,
-  ];
+export function noPlace(search: Search, goal: Goal, rejected: readonly Rejected<Candidate>[], note: string): Refusal {
+  const lines = describeRejected(rejected, (candidate) => placeName(candidate, search));
+  const message = [`No place in Git changes only ${fieldName(goal, search)}.`, note, ...lines];
   return refuse("no-place-in-git", message.filter(Boolean).join(" "), hintFor(goal));
 }
 

@@ -1,7 +1,6 @@
 // Writes a value as a YAML scalar in the style of the one that it replaces. A text stays a text in YAML 1.1 and 1.2.
 import type { YamlScalar } from "../../../core/ports/yaml-outline.ts";
-
-export type Value = string | number | boolean;
+import type { Scalar } from "../../../kubernetes/locate/assignments.ts";
 
 const harmless = /^(?:[\w/]|-{1,2}\w)[\w./:@+=-]*(?: [\w./@+=-]+)*$/;
 const otherWord = /^(?:y|n|yes|no|on|off|true|false|null)$/i;
@@ -13,7 +12,7 @@ const isPlain = (text: string): boolean =>
   harmless.test(text) && !/:( |$)/.test(text) && !otherWord.test(text) && !otherNumber.test(text);
 
 /** null if the style can't hold the value. */
-export function scalarText(value: Value, style: YamlScalar["style"]): string | null {
+export function scalarText(value: Scalar, style: YamlScalar["style"]): string | null {
   if (style === "fixed") return null;
   if (style === "block") return typeof value === "string" && /^[!-~]([ -~]*[!-~])?$/.test(value) ? value : null;
   if (typeof value !== "string") return String(value);

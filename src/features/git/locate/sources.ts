@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import { applySplices, type Splice } from "../../../core/records/git.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { nodeAt, textIn } from "./leaves.ts";
+import { nodeAt, textIn } from "./nodes.ts";
 import type { Search } from "./wanted.ts";
 
 export interface Source {

@@ -1,20 +1,11 @@
 // Types for the search for the place in a repository at which a workload's fields are written.
 
-import type { KubeObject } from "../../../core/kube/kube.ts";
 import type { ConfiguredPlace } from "../../../core/ports/git.ts";
 import type { Manifests } from "../../../core/ports/manifests.ts";
 import type { RenderedApp, Renderer, RenderJob } from "../../../core/ports/rendering.ts";
 import type { FileChange } from "../../../core/records/git.ts";
-
-/** A key of a map, or the item of a list that has this `name`, or an index. */
-export type FieldStep = string | { readonly name: string } | number;
-
-export interface WantedField {
-  readonly path: readonly FieldStep[];
-  /** What the cluster has now. Git may have something else. */
-  readonly live: string | number | boolean | null;
-  readonly value: string | number | boolean;
-}
+import type { Comparison } from "../../../kubernetes/locate/compare.ts";
+import type { Target } from "../../../kubernetes/locate/fields.ts";
 
 /** An app with the cluster that it deploys to. */
 export interface AppInCluster extends RenderedApp {
@@ -23,7 +14,7 @@ export interface AppInCluster extends RenderedApp {
   readonly title: string | null;
 }
 
-export interface Search {
+export interface Search extends Target {
   readonly renderer: Renderer;
   readonly manifests: Pick<Manifests, "outline">;
   readonly trees: RenderJob["trees"];
@@ -33,24 +24,13 @@ export interface Search {
   readonly parent: AppInCluster | null;
   /** All other apps that follow the same branch. */
   readonly others: readonly AppInCluster[];
-  readonly workload: {
-    readonly group: string;
-    readonly kind: string;
-    readonly namespace: string;
-    readonly name: string;
-  };
-  readonly fields: readonly WantedField[];
   /** The configured places of this workload. Only such a place may change what other apps render. */
   readonly places: readonly ConfiguredPlace[];
 }
 
-export interface AppRender {
+export interface AppRender extends Comparison {
   /** The same value as in the search. */
   readonly app: AppInCluster;
-  /** The objects that the edit changes, without the fields that differ from one render to the next. */
-  readonly changed: readonly { readonly before: KubeObject; readonly after: KubeObject }[];
-  /** Everything that the app renders with the edit, likewise. */
-  readonly all: readonly KubeObject[];
 }
 
 export interface Located {

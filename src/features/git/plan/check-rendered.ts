@@ -8,7 +8,7 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
 import { clusterOf, readLive } from "../../../kubernetes/live/live.ts";
-import { compare } from "../locate/compare.ts";
+import { compare } from "../../../kubernetes/locate/compare.ts";
 import { definedBy } from "../locate/definitions.ts";
 import { readApp } from "./apps.ts";
 import { fingerprintOf } from "./fingerprint.ts";

@@ -10,10 +10,8 @@ import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { clustersAs } from "../../../dispatch/execute/context.ts";
-import { isScalar } from "../../../kubernetes/edits.ts";
 import { clusterOf } from "../../../kubernetes/live/live.ts";
 import { locate } from "../locate/locate.ts";
-import type { WantedField } from "../locate/wanted.ts";
 import { type App, readFollowers } from "./apps.ts";
 import { changeOf, type Found, isSyncedByBot, type Wanted } from "./change.ts";
 import { branchOf, followedBy, isOnBranch } from "./follows.ts";
@@ -30,9 +28,10 @@ export interface PlannedCommit {
 
 export async function planCommit(deps: Deps, wanted: Wanted, edits: readonly Edit[]): Promise<PlannedCommit | Refusal> {
   const { app, direct, source } = wanted;
-  const fields = wantedFields(edits);
-  if (isRefusal(fields)) return fields;
-  const asked = digestOf(fields.map(({ path, value }) => [path, value]));
+  if (edits.length === 0)
+    return refuse("unsupported-strategy", "Only labels or annotations of the pods differ.", "Revert the commit in Git.");
+  const fields = edits.map(({ path, after }) => ({ path, value: after }));
+  const asked = digestOf(fields.map(({ path, value }) => [path, value ?? null]));
   // By now "the previous revision" may be the one that was to be left.
   if (asked !== (commitIn(wanted.commandContext.approved ?? [])?.asked ?? asked))
     return refuse("plan-drifted", `${fullName(direct.object)} has changed since the request.`, "Request it again.");
@@ -73,19 +72,6 @@ export async function planCommit(deps: Deps, wanted: Wanted, edits: readonly Edi
     const sameAs = sameAsOf(change, { syncs, isAtPlace: places.length > 0 }, wanted.clusters);
     return { change: { ...change, asked, sameAs }, mergeWithinMs: settings.mergeWithinMs, risks: riskFactsOf(syncs) };
   });
-}
-
-function wantedFields(edits: readonly Edit[]): readonly WantedField[] | Refusal {
-  const hint = "Revert the commit in Git.";
-  if (edits.length === 0) return refuse("unsupported-strategy", "Only labels or annotations of the pods differ.", hint);
-  const fields: WantedField[] = [];
-  for (const { path, before, after } of edits) {
-    const field = path.map((step) => (typeof step === "object" ? step.name : step)).join(".");
-    if (!isScalar(before) || !isScalar(after))
-      return refuse("unsupported-strategy", `The bot commits changed values, and ${field} is added or removed.`, hint);
-    fields.push({ path, live: before, value: after });
-  }
-  return fields;
 }
 
 async function ownSyncs(

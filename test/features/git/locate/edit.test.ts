@@ -3,22 +3,21 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
 import { parse, stringify } from "yaml";
-import { at, type JsonObject, mapAt } from "../../../../src/core/json/json.ts";
+import { at, type Json, type JsonObject, mapAt } from "../../../../src/core/json/json.ts";
 import { applySplices, type Splice } from "../../../../src/core/records/git.ts";
 import { splicesFor } from "../../../../src/features/git/locate/edit.ts";
-import { jsonOf } from "../../../../src/features/git/locate/leaves.ts";
-import type { Value } from "../../../../src/features/git/locate/scalar-text.ts";
+import { jsonOf } from "../../../../src/features/git/locate/nodes.ts";
 import { type Edits, withEdit } from "../../../../src/features/git/locate/sources.ts";
 import { outlineOf } from "../../../../src/integrations/yaml/outline.ts";
 import { runs } from "../../../support/property-runs.ts";
 
-function edited(text: string, dotted: string, value: Value | null): string | null {
+function edited(text: string, dotted: string, value: Json | undefined): string | null {
   const path = dotted.split(".").map((step) => (/^\d$/.test(step) ? Number(step) : step));
   const splices = splicesFor(text, outlineOf(text, 100)?.at(-1), [{ path, value }]);
   return splices === null ? null : applySplices(text, splices);
 }
 
-const rows: readonly (readonly [string, string, Value | null, string | null])[] = [
+const rows: readonly (readonly [string, string, Json | undefined, string | null])[] = [
   ["a:   1.9   # why\n", "a", "1.10", 'a:   "1.10"   # why\n'],
   ["a: 'x'", "a", "it's", "a: 'it''s'"],
   ["a: x", "a", "1.2.3-rc.1", "a: 1.2.3-rc.1"],
@@ -27,14 +26,14 @@ const rows: readonly (readonly [string, string, Value | null, string | null])[] 
   ["a: # none\nb: 1\n", "a.c", "x", "a: # none\n  c: x\nb: 1\n"],
   ["a: {}\n", "a.c", "x", 'a: {"c": "x"}\n'],
   ["a: >-\n  x:1\nb: 1\n", "a", "x:2", "a: >-\n  x:2\nb: 1\n"],
-  ["a: |\n  one\n  two\n", "a", "x", null],
+  ["a: |\n  one\n  two\n", "a", "x", "a: x\n"],
   ["a: |\n  b:\n    c: 1\n\n# d\nd: 1\n", "a.b.e", 2, "a: |\n  b:\n    c: 1\n    e: 2\n\n# d\nd: 1\n"],
   ["a: |\r\n  b: 1\r\n", "a.c", 2, "a: |\r\n  b: 1\r\n  c: 2\r\n"],
   ["\uFEFFa: 1\r\n# end\r\n", "b.c", 2, "\uFEFFa: 1\r\nb:\r\n  c: 2\r\n# end\r\n"],
   ["# nothing", "a", 1, "# nothing\na: 1\n"],
   ["---\n", "a", 1, "---\na: 1\n"],
   ["a: 1\n---\na: 1\n", "a", 2, "a: 1\n---\na: 2\n"],
-  ["a:\n- b: 1\n  c: 2 # x\n", "a.0.c", null, "a:\n- b: 1\n"],
+  ["a:\n- b: 1\n  c: 2 # x\n", "a.0.c", undefined, "a:\n- b: 1\n"],
   ["a:\n- b: 1\n", "a.1.b", 2, "a:\n- b: 1\n- b: 2\n"],
   ['{\n  "a": 1\n}\n', "b", "x", '{\n  "a": 1,\n  "b": "x"\n}\n'],
   ["a: &m {b: 1}\nc: *m\n", "c.b", 2, null],

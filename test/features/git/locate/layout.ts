@@ -5,7 +5,8 @@ import { dirname, join } from "node:path";
 import type { JsonObject } from "../../../../src/core/json/json.ts";
 import type { ConfiguredPlace } from "../../../../src/core/ports/git.ts";
 import type { Renderer } from "../../../../src/core/ports/rendering.ts";
-import type { AppInCluster, Search, WantedField } from "../../../../src/features/git/locate/wanted.ts";
+import type { AppInCluster, Search } from "../../../../src/features/git/locate/wanted.ts";
+import type { WantedField } from "../../../../src/kubernetes/locate/fields.ts";
 
 export interface Layout {
   readonly name: string;
@@ -54,13 +55,11 @@ export function argo(name: string, source: string | JsonObject | readonly JsonOb
 const container = (name: string) => ["spec", "template", "spec", "containers", { name }];
 export const image = (value: string, name = "app"): WantedField => ({
   path: [...container(name), "image"],
-  live: null,
   value,
 });
-export const replicas = (value: number): WantedField => ({ path: ["spec", "replicas"], live: null, value });
+export const replicas = (value: number): WantedField => ({ path: ["spec", "replicas"], value });
 export const variable = (name: string, value: string): WantedField => ({
   path: [...container("app"), "env", { name }, "value"],
-  live: null,
   value,
 });
 

@@ -1,9 +1,8 @@
 // Finds the scalars that may give a field its present value, each with the assignments that would change it.
-import type { Assignment } from "./edit.ts";
+import { type Assignment, isScalar, type Scalar } from "./assignments.ts";
 import { fitOf, type Goal } from "./goal.ts";
 import { endsImage, type ImageKeys, imageAttempts, nameKey, newEnding, parseImage } from "./image.ts";
 import type { Leaf } from "./leaves.ts";
-import type { Value } from "./scalar-text.ts";
 
 export interface Match<L extends Leaf> {
   readonly leaf: L;
@@ -14,7 +13,7 @@ export interface Match<L extends Leaf> {
   readonly isUnset: boolean;
 }
 
-const textOf = ({ node }: Leaf): string => String(node.value ?? "");
+const textOf = ({ value }: Leaf): string => String(value ?? "");
 const keyOf = ({ path }: Leaf): string => String(path.at(-1));
 
 export function matchesIn<L extends Leaf>(leaves: readonly L[], goal: Goal): readonly Match<L>[] {
@@ -37,7 +36,7 @@ interface Found {
   readonly bonus: number;
 }
 
-const only = ({ path }: Leaf, value: Value, bonus: number): Found => ({ attempts: [[{ path, value }]], bonus });
+const only = ({ path }: Leaf, value: Scalar, bonus: number): Found => ({ attempts: [[{ path, value }]], bonus });
 
 function imageMatch(leaf: Leaf, keys: ImageKeys, goal: Goal): Found | null {
   const [current, wanted, text] = [String(goal.current ?? ""), String(goal.value), textOf(leaf)];
@@ -75,6 +74,7 @@ function isDigest(leaf: Leaf, { siblings }: ImageKeys, goal: Goal): boolean {
 
 function valueMatch(leaf: Leaf, goal: Goal): Found | null {
   const text = textOf(leaf);
+  if (!isScalar(goal.value)) return null;
   if (goal.kind === "replicas") {
     const isReplicas = /replica|instances/i.test(leaf.labels.slice(-2).join());
     const isCount = isReplicas || /count$|size$|scale$/i.test(keyOf(leaf));
@@ -83,13 +83,13 @@ function valueMatch(leaf: Leaf, goal: Goal): Found | null {
       ? only(leaf, likeOld(leaf, goal.value), isReplicas ? 4 : 0)
       : null;
   }
-  return goal.current !== undefined && text === String(goal.current) ? only(leaf, likeOld(leaf, goal.value), 0) : null;
+  return isScalar(goal.current) && text === String(goal.current) ? only(leaf, likeOld(leaf, goal.value), 0) : null;
 }
 
 /** Keeps the scalar's type: a parameter is a text, and a template may quote a number. */
-export function likeOld({ node }: Leaf, value: Value): Value {
-  if (typeof node.value === "string" && node.value !== "") return String(value);
-  if (typeof node.value === "number" && /^(0|[1-9]\d{0,5})$/.test(String(value))) return Number(value);
-  if (typeof node.value === "boolean" && /^(true|false)$/.test(String(value))) return String(value) === "true";
+export function likeOld({ value: old }: Leaf, value: Scalar): Scalar {
+  if (typeof old === "string" && old !== "") return String(value);
+  if (typeof old === "number" && /^(0|[1-9]\d{0,5})$/.test(String(value))) return Number(value);
+  if (typeof old === "boolean" && /^(true|false)$/.test(String(value))) return String(value) === "true";
   return value;
 }

@@ -1,16 +1,8 @@
 // Walks the outline of a YAML document: its scalars with their paths, and the value at a path.
 import type { Json } from "../../../core/json/json.ts";
 import type { YamlNode, YamlScalar } from "../../../core/ports/yaml-outline.ts";
-import type { FieldStep } from "./wanted.ts";
-
-export type Path = readonly (string | number)[];
-
-export interface Leaf {
-  readonly path: Path;
-  readonly node: YamlScalar;
-  /** The keys on the way, and the names of the objects, list items and patch targets in which it stands. */
-  readonly labels: readonly string[];
-}
+import type { Path } from "../../../kubernetes/locate/assignments.ts";
+import type { FieldStep } from "../../../kubernetes/locate/fields.ts";
 
 export function childOf(node: YamlNode | undefined, step: FieldStep): YamlNode | undefined {
   if (node?.kind === "map") return node.entries.findLast(({ key }) => key === step)?.value;
@@ -32,23 +24,15 @@ export function itemsIn(node: YamlNode | undefined, ...path: readonly FieldStep[
   return found?.kind === "list" ? found.items : [];
 }
 
-export function leavesOf(node: YamlNode | undefined, path: Path = [], labels: readonly string[] = []): readonly Leaf[] {
-  if (node === undefined) return [];
-  if (node.kind === "scalar") return [{ path, node, labels }];
-  if (node.kind === "list") return node.items.flatMap((item, index) => leavesOf(item, [...path, index], labels));
-  const ownName = typeof path.at(-1) === "number" ? textIn(node, "name") || textIn(node, "path") : "";
-  const names = [ownName, textIn(node, "metadata", "name"), textIn(node, "target", "name")].filter(Boolean);
-  return node.entries.flatMap(({ key, value }) => leavesOf(value, [...path, key], [...labels, ...names, key]));
+export function scalarsIn(node: YamlNode, path: Path = []): readonly { path: Path; node: YamlScalar }[] {
+  if (node.kind === "scalar") return [{ path, node }];
+  if (node.kind === "list") return node.items.flatMap((item, index) => scalarsIn(item, [...path, index]));
+  return node.entries.flatMap(({ key, value }) => scalarsIn(value, [...path, key]));
 }
 
-/** The path with an index for each named item. null if such an item is missing. */
-export function indexedPath(root: YamlNode | undefined, steps: readonly FieldStep[]): Path | null {
-  const path: (string | number)[] = [];
-  for (const step of steps) {
-    const index = (name: string) => itemsIn(root, ...path).findIndex((item) => textIn(item, "name") === name);
-    path.push(typeof step === "object" ? index(step.name) : step);
-  }
-  return path.includes(-1) ? null : path;
+export function isAliasAt(node: YamlNode | undefined, path: Path): boolean {
+  const found = nodeAt(node, ...path);
+  return found?.kind === "scalar" && found.style === "alias";
 }
 
 /** As the configuration writes it: `images.nginx.newTag`. An item without a name has its index. */
@@ -61,4 +45,9 @@ export function jsonOf(node: YamlNode): Json {
   if (node.kind === "scalar") return node.value;
   if (node.kind === "list") return node.items.map(jsonOf);
   return Object.fromEntries(node.entries.map(({ key, value }) => [key, jsonOf(value)]));
+}
+
+export function jsonAt(node: YamlNode | undefined, ...path: readonly FieldStep[]): Json | undefined {
+  const found = nodeAt(node, ...path);
+  return found && jsonOf(found);
 }

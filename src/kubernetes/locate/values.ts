@@ -1,24 +1,29 @@
 // Finds candidates in Helm values: where a value is set, or a key that overrides it in the app's own values.
-import type { Candidate } from "./candidate.ts";
-import type { Assignment } from "./edit.ts";
+import type { Assignment, Path } from "./assignments.ts";
+import type { Rank } from "./choose.ts";
 import type { Goal } from "./goal.ts";
-import type { Layer } from "./helm-layers.ts";
 import { imageAttempts, parseImage } from "./image.ts";
-import type { Path } from "./leaves.ts";
+import { type Layer, passedThroughCandidates, type ValuesCandidate } from "./layers.ts";
+import { leavesOf } from "./leaves.ts";
 import { matchesIn } from "./matches.ts";
 
-export function helmCandidates(layers: readonly Layer[], goal: Goal): readonly Candidate[] {
-  const all = layers.flatMap((layer) => layer.leaves.map((leaf) => ({ ...leaf, layer })));
+/** `read`: the paths that the chart's templates read. */
+export function valuesCandidates<L extends Layer>(
+  layers: readonly L[],
+  read: readonly (readonly string[])[],
+  goal: Goal,
+): readonly ValuesCandidate<L>[] {
+  const all = layers.flatMap((layer) => leavesOf(layer.values).map((leaf) => ({ ...leaf, layer })));
   const byPath = Map.groupBy(all, ({ path }) => path.join("\n"));
   const effective = [...byPath.values()].flatMap((same) => same.slice(0, 1));
   // A file comes before the definition, because the parent need not sync then.
-  const overriding = (above: readonly Layer[]) => {
+  const overriding = (above: readonly L[]) => {
     const own = above.filter(({ isOwn }) => isOwn);
-    return [false, true].flatMap((isParents) => own.find(({ input }) => input.isParents === isParents) ?? []);
+    return [false, true].flatMap((isParents) => own.find((one) => one.isParents === isParents) ?? []);
   };
   const found = matchesIn(effective, goal).flatMap(({ leaf, attempts, fit, isUnset }) => {
     const { layer, path } = leaf;
-    const ownTier = isUnset ? "override" : leaf.node.style === "alias" ? "alias" : "written";
+    const ownTier = isUnset ? "override" : "written";
     const targets = overriding(layers.slice(0, layers.indexOf(layer)));
     const here = candidatesAt(layer, path, attempts, { tier: layer.isOwn ? ownTier : "base", fit });
     // Helm replaces a list as a whole.
@@ -27,24 +32,20 @@ export function helmCandidates(layers: readonly Layer[], goal: Goal): readonly C
   });
   const guessed = guesses(goal).flatMap(({ path, attempts }, index) => {
     const beside = effective.filter((leaf) => leaf.path.slice(0, -1).join() === path.slice(0, -1).join());
-    const siblings = new Map(beside.map((leaf) => [String(leaf.path.at(-1)), String(leaf.node.value ?? "")]));
+    const siblings = new Map(beside.map((leaf) => [String(leaf.path.at(-1)), String(leaf.value ?? "")]));
     return overriding(layers).flatMap((target) =>
       candidatesAt(target, path, attempts(siblings), { tier: "guess", fit: -index }),
     );
   });
-  return [...found, ...guessed];
+  return [...found, ...guessed, ...passedThroughCandidates(layers, read, goal)];
 }
 
-function candidatesAt(
-  layer: Layer,
+const candidatesAt = <L>(
+  layer: L,
   path: Path,
   attempts: readonly (readonly Assignment[])[],
-  rank: Pick<Candidate, "tier" | "fit">,
-): readonly Candidate[] {
-  const { input, document, place } = layer;
-  const placed = place([{ path, value: "" }]).at(-1)?.path ?? [];
-  return attempts.map((attempt) => ({ input, document, path: placed, assignments: place(attempt), ...rank }));
-}
+  rank: Rank,
+): readonly ValuesCandidate<L>[] => attempts.map((assignments) => ({ layer, path, assignments, ...rank }));
 
 interface Guess {
   readonly path: Path;

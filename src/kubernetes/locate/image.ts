@@ -1,7 +1,6 @@
 // Splits an image into the parts that charts and kustomizations set, and finds the assignments that give another image.
-import { parseImage as parseName } from "../../../kubernetes/images.ts";
-import type { Assignment } from "./edit.ts";
-import type { Path } from "./leaves.ts";
+import { parseImage as parseName } from "../images.ts";
+import type { Assignment, Path } from "./assignments.ts";
 
 export interface Image {
   readonly name: string;

@@ -1,11 +1,9 @@
-// Compares two renders of an app, without the fields that differ from one render to the next.
+// Compares two renders of an app or a release, without the fields that differ from one render to the next.
 import { isDeepStrictEqual } from "node:util";
-import { at, isJsonObject, type Json, listAt, textAt } from "../../../core/json/json.ts";
-import type { KubeObject } from "../../../core/kube/kube.ts";
-import type { Path } from "./leaves.ts";
-import type { AppRender, Search } from "./wanted.ts";
-
-export type Identity = Search["workload"];
+import { at, isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import type { Path } from "./assignments.ts";
+import type { Identity } from "./fields.ts";
 
 export function identityOf(object: KubeObject): Identity {
   const [group = "", version] = textAt(object, "apiVersion").split("/");
@@ -52,7 +50,12 @@ function keyed(objects: readonly KubeObject[], other: readonly KubeObject[]): Re
   );
 }
 
-export type Comparison = Pick<AppRender, "changed" | "all">;
+export interface Comparison {
+  /** The objects that the edit changes, without the fields that differ from one render to the next. */
+  readonly changed: readonly { readonly before: KubeObject; readonly after: KubeObject }[];
+  /** Everything that is rendered with the edit, likewise. */
+  readonly all: readonly KubeObject[];
+}
 
 /** `again` is a second render of `before`, or `before` itself. null if the edit adds, removes or renames an object. */
 export function compare(
@@ -62,7 +65,7 @@ export function compare(
 ): Comparison | null {
   const [first, second, edited] = [keyed(before, again), keyed(again, before), keyed(after, before)];
   if (first.size !== edited.size) return null;
-  const pairs: AppRender["changed"][number][] = [];
+  const pairs: Comparison["changed"][number][] = [];
   for (const [key, old] of first) {
     const [repeated, now] = [second.get(key), edited.get(key)];
     if (repeated === undefined || now === undefined) return null;

@@ -1,0 +1,80 @@
+// Removes keys and items from the text of a map or a list. The comments between them stay.
+import type { YamlList, YamlMap, YamlNode } from "../../../core/ports/yaml-outline.ts";
+import type { Splice } from "../../../core/records/git.ts";
+import { columnAt, lineEnd, lineStart } from "./new-text.ts";
+
+/** A key with its value, or an item with its dash. */
+export interface Member {
+  readonly node: YamlNode;
+  readonly start: number;
+  readonly end: number;
+}
+
+export function membersOf(parent: YamlMap | YamlList, text: string): readonly Member[] {
+  const member = (node: YamlNode, start: number): Member => {
+    const end = node.kind === "scalar" ? node.end : (node.block?.end ?? node.end);
+    return { node, start, end };
+  };
+  if (parent.kind === "map") return parent.entries.map(({ value, keyStart }) => member(value, keyStart));
+  const column = columnAt(text, parent.start);
+  const dashBefore = (offset: number): number => {
+    const start = lineStart(text, offset);
+    const isHere = /^[ -]*-$/.test(text.slice(start, start + column + 1));
+    return isHere || start <= parent.start ? start + column : dashBefore(start - 1);
+  };
+  return parent.items.map((item) => member(item, parent.isFlow ? item.start : dashBefore(item.start)));
+}
+
+const cut = (offset: number, end: number): Splice => ({ offset, length: end - offset, text: "" });
+
+export const beginsLine = (text: string, offset: number): boolean =>
+  text.slice(lineStart(text, offset), offset).trim() === "";
+
+/** With the line end before them, so that an added line and its removal cancel out. */
+export function removeLines(text: string, start: number, end: number): Splice {
+  const first = lineStart(text, start);
+  return cut(text[first - 1] === "\n" ? lineEnd(text, first - 1) : first, lineEnd(text, end));
+}
+
+export function removeFromBlock(text: string, all: readonly Member[], gone: readonly Member[]): readonly Splice[] {
+  const [first] = all;
+  const lines = (some: readonly Member[]) => some.map(({ start, end }) => removeLines(text, start, end));
+  if (first === undefined || !gone.includes(first) || beginsLine(text, first.start)) return lines(gone);
+  // It shares its line with a dash, so the next one moves up, unless a comment stands between them.
+  const next = all.findIndex((one) => !gone.includes(one));
+  const [kept, before] = [all[next], all.slice(0, next)];
+  const isCommented = before.some(({ end }, index) =>
+    text.slice(lineEnd(text, end), all[index + 1]?.start).includes("#"),
+  );
+  if (kept === undefined || isCommented) return [cut(first.start, lineEnd(text, first.end)), ...lines(gone.slice(1))];
+  return [cut(first.start, kept.start), ...lines(gone.slice(next))];
+}
+
+/** Each goes with one comma: the one before it, or the one after it if nothing stays before it. */
+export function removeFromFlow(text: string, all: readonly Member[], gone: readonly Member[]): readonly Splice[] {
+  return gone.flatMap((one) => {
+    const index = all.indexOf(one);
+    const isLeading = all.slice(0, index).every((other) => gone.includes(other));
+    const [from, to] = isLeading ? [one.end, all[index + 1]?.start] : [all[index - 1]?.end ?? one.start, one.start];
+    if (to !== undefined && !text.slice(from, to).includes("#"))
+      return [cut(Math.min(from, one.start), Math.max(to, one.end))];
+    const comma = /^(?:\s|#.*\n)*,/.exec(text.slice(from, to))?.[0].length;
+    return [cut(one.start, one.end), ...(comma === undefined ? [] : [cut(from + comma - 1, from + comma)])];
+  });
+}
+
+/** The first lines of a file have no line end before them, so they go with the one after them. */
+export function withoutLeadingBlank(text: string, splices: readonly Splice[]): readonly Splice[] {
+  const start = lineStart(text, 1);
+  let end = start;
+  const leading = splices.filter((one) => {
+    if (one.offset !== end || one.text !== "") return false;
+    end += one.length;
+    return true;
+  });
+  const [next, ...rest] = splices.slice(leading.length);
+  const feed = /^\r?\n/.exec(text.slice(end, end + 2))?.[0].length;
+  if (leading.length === 0 || feed === undefined) return splices;
+  if (next?.offset === end) return [{ ...cut(start, end + next.length), text: next.text.slice(feed) }, ...rest];
+  return [cut(start, end + feed), ...splices.slice(leading.length)];
+}

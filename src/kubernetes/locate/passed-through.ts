@@ -1,0 +1,97 @@
+// Finds the maps and lists among a chart's values that it may pass through to a field, such as `extraEnv` or `resources`.
+import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { type Assignment, isScalar, type Path } from "./assignments.ts";
+import { type FieldStep, pathToWrite, valueIn } from "./fields.ts";
+import { fitOf, type Goal } from "./goal.ts";
+
+export interface ValuePlace extends Assignment {
+  /** The chart's map or list. `path` begins with it. */
+  readonly holder: readonly string[];
+  /** Neither the values nor the templates name it. */
+  readonly isGuess: boolean;
+}
+
+type Keys = readonly string[];
+
+/** The paths that templates read. `prefix` is the key of a subchart. */
+export const valuesReadBy = (templates: readonly string[], prefix: Keys = []): readonly Keys[] =>
+  templates.flatMap((text) =>
+    [...text.matchAll(/\.Values\.(\w+(?:\.\w+)*)/g)].map(([, keys = ""]) => [...prefix, ...keys.split(".")]),
+  );
+
+/** The likeliest first. `values` are all layers, merged. */
+export function placesAmongValues(values: JsonObject, read: readonly Keys[], goal: Goal): readonly ValuePlace[] {
+  const isRead = new Set(read.map((keys) => keys.join("\n")));
+  const known = [...new Map([...keysIn(values), ...read].map((keys) => [keys.join("\n"), keys])).values()];
+  const found = goal.path.flatMap((key, index) => {
+    if (typeof key !== "string" || /^(spec|template|metadata|value)$/.test(key)) return [];
+    const rest = goal.path.slice(index + 1);
+    const rendered = membersOf(valueIn(goal.object, { path: goal.path.slice(0, index + 1) }));
+    const rated = known.flatMap((holder) => {
+      const isSimilar = rest.length > 0 && membersOf(at(values, ...holder)).some((one) => rendered.includes(one));
+      if (!isSimilar && !resembles(holder.at(-1) ?? "", key, rest.length === 0)) return [];
+      const bonus = (isSimilar ? 3 : 0) + (isRead.has(holder.join("\n")) ? 1 : 0);
+      return [{ holder, isGuess: false, score: fitOf(holder.slice(0, -1), goal) + bonus }];
+    });
+    const guessed = guesses(known, goal, index).map((holder) => ({ holder, isGuess: true, score: -100 }));
+    return [...rated, ...guessed].flatMap((one) =>
+      spellings(values, one.holder, rest, goal).map((to) => ({ ...one, ...to })),
+    );
+  });
+  return found
+    .filter(({ path, value }) => value !== undefined || at(values, ...path) !== undefined)
+    .toSorted((a, b) => b.score - a.score);
+}
+
+const keysIn = (value: Json, above: Keys = []): readonly Keys[] =>
+  Object.entries(mapAt(value)).flatMap(([key, item]) => [[...above, key], ...keysIn(item, [...above, key])]);
+
+const membersOf = (value: Json | undefined): Keys =>
+  isJsonObject(value) ? Object.keys(value) : listAt(value).flatMap((item) => textAt(item, "name") || []);
+
+function resembles(name: string, key: string, isWholeField: boolean): boolean {
+  const [own, wanted] = [name.toLowerCase(), key.toLowerCase()];
+  if (own === wanted || own === `extra${wanted}` || own === `pod${wanted}`) return true;
+  if (isWholeField) return false;
+  if (key === "data") return /config|data|settings|env|properties/.test(own);
+  return own.includes(wanted) && !/from|secret|cm$|configmap/.test(own.replace(wanted, ""));
+}
+
+/** The usual keys, for a chart whose files the bot can't read: at the top, below the workload's name, and beside an image. */
+function guesses(known: readonly Keys[], { path, names }: Goal, index: number): readonly Keys[] {
+  const [key, parent] = [String(path[index]), path[index - 1]];
+  const isOfContainer = typeof parent === "object" && /containers$/i.test(String(path[index - 2]));
+  if (!isOfContainer && (parent !== "spec" || /containers$/i.test(key))) return [];
+  const keys = key === "env" ? ["env", "extraEnv", "extraEnvVars", "extraEnvs"] : [key];
+  const besideImage = known.filter((one) => one.at(-1) === "image").map((one) => one.slice(0, -1));
+  const prefixes = [...besideImage, [], ...names.slice(1).map((name) => [name])];
+  return prefixes.flatMap((prefix) => keys.map((one) => [...prefix, one]));
+}
+
+/** Charts take named items as a list, as Kubernetes does, or as a map from each name to its value or to the rest. */
+function spellings(
+  values: JsonObject,
+  holder: Keys,
+  rest: readonly FieldStep[],
+  { value }: Goal,
+): readonly Assignment[] {
+  const held = at(values, ...holder);
+  const [first, ...more] = rest;
+  if (first !== undefined && isScalar(held)) return [];
+  const to = (steps: readonly FieldStep[], written: Json | undefined): readonly Assignment[] => {
+    const path: Path | null = pathToWrite(values, [...holder, ...steps]);
+    return path === null ? [] : [{ path, value: written }];
+  };
+  if (typeof first !== "object") return typeof first === "string" && Array.isArray(held) ? [] : to(rest, value);
+  const inList = isJsonObject(held) ? [] : to(rest, value);
+  if (Array.isArray(held)) return inList;
+  if (more.length > 0) {
+    const isBare = more.join() === "value" && !isJsonObject(at(held, first.name));
+    return [...inList, ...to([first.name, ...(isBare ? [] : more)], value)];
+  }
+  if (!isJsonObject(value)) return [...inList, ...to([first.name], value)];
+  const { name: _, ...others } = value;
+  const bare = Object.keys(others).join() === "value" ? to([first.name], others.value) : [];
+  const isSpelledOut = bare.length === 0 || Object.values(mapAt(held)).some(isJsonObject);
+  return [...inList, ...bare, ...(isSpelledOut ? to([first.name], others) : [])];
+}

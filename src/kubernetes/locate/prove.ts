@@ -1,0 +1,59 @@
+// Checks that a render has the wanted fields, and finds what else differs from the render before.
+import { listAt, textAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { type Comparison, isNamed } from "./compare.ts";
+import { type Difference, isInherent, unwantedDifferences } from "./consequences.ts";
+import { hasValue, pathIn, type Target, type WantedField } from "./fields.ts";
+
+export interface Failed {
+  readonly kind: "failed";
+  /** Completes "The edit …". */
+  readonly reason: string;
+  /** The place is right, but the edit does more or can't be checked. */
+  readonly setsField: boolean;
+}
+
+export const misses = (reason: string): Failed => ({ kind: "failed", reason, setsField: false });
+export const doesMore = (reason: string): Failed => ({ kind: "failed", reason, setsField: true });
+
+interface Checked {
+  readonly kind: "checked";
+  readonly workload: KubeObject;
+  readonly comparison: Comparison;
+  /** The differences that nobody asked for. The proof is exact only without any. */
+  readonly extras: readonly Difference[];
+}
+
+/** `due`: those of the target's fields that must have their values by now. */
+export async function checkRender(
+  after: readonly KubeObject[],
+  compare: () => Promise<Comparison | null>,
+  target: Target,
+  due: readonly WantedField[],
+): Promise<Checked | Failed> {
+  const workload = after.find((object) => isNamed(object, target.workload));
+  if (workload === undefined) return misses("removes or renames the object");
+  if (!due.every((field) => hasValue(workload, field))) return misses("does not give the wanted value");
+  const comparison = await compare();
+  if (comparison === null) return doesMore("adds, removes or renames an object");
+  const own = comparison.changed.find((pair) => isNamed(pair.after, target.workload));
+  if (own === undefined) return misses("changes nothing that stays the same from one render to the next");
+  if (!due.every((field) => isInOrder(own, field))) return doesMore("puts it before an item that must come first");
+  const extras = unwantedDifferences(comparison, target).filter((one) => !isInherent(one, comparison.changed, target));
+  return { kind: "checked", workload, comparison, extras };
+}
+
+/** A new item may land anywhere in its list. But init containers run in order, and `$(NAME)` sees only earlier variables. */
+function isInOrder({ before, after }: Comparison["changed"][number], { path, value }: WantedField): boolean {
+  const [key, step] = path.slice(-2);
+  if (typeof step !== "object" || value === undefined || pathIn(before, path).at(-1) !== -1) return true;
+  const indexed = pathIn(after, path);
+  const old = listAt(before, ...pathIn(before, path.slice(0, -1))).map((item) => textAt(item, "name"));
+  return listAt(after, ...indexed.slice(0, -1))
+    .slice(Number(indexed.at(-1)) + 1)
+    .every((later) => {
+      const name = textAt(later, "name");
+      const dependsOnOrder = key === "initContainers" || textAt(later, "value").includes(`$(${step.name})`);
+      return !textAt(value, "value").includes(`$(${name})`) && !(dependsOnOrder && old.includes(name));
+    });
+}

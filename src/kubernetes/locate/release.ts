@@ -1,0 +1,125 @@
+// Finds the values of a Helm release that give an object its wanted fields, and proves them by rendering.
+import type { JsonObject } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { oneLine } from "../../core/text/one-line.ts";
+import { formatValuePath } from "../helm-values.ts";
+import { type Assignment, assigned } from "./assignments.ts";
+import { byNarrowness, choose, describeRejected } from "./choose.ts";
+import { type Comparison, compare, isNamed } from "./compare.ts";
+import { describe } from "./consequences.ts";
+import { fieldsFor } from "./field-changes.ts";
+import { hasValue, type Target, type WantedField } from "./fields.ts";
+import { fieldName, type Goal, goalOf, workloadName } from "./goal.ts";
+import type { Layer, ValuesCandidate } from "./layers.ts";
+import { valuesReadBy } from "./passed-through.ts";
+import { checkRender, doesMore, type Failed, misses } from "./prove.ts";
+import { valuesCandidates } from "./values.ts";
+
+export interface ReleaseSearch extends Target {
+  /** The chart's. */
+  readonly defaults: JsonObject;
+  /** The user's. */
+  readonly values: JsonObject;
+  /** The texts of the chart's templates. */
+  readonly templates: readonly string[];
+  /** What the release has now. */
+  readonly objects: readonly KubeObject[];
+  /** With these changes of the user's values, in order. */
+  render(changes: readonly Assignment[]): Promise<readonly KubeObject[] | Refusal>;
+}
+
+export interface LocatedValues extends Pick<Comparison, "changed"> {
+  readonly changes: readonly Assignment[];
+}
+
+interface Proved extends LocatedValues {
+  readonly kind: "proved";
+  readonly workload: KubeObject;
+}
+
+const hint = "Name the values yourself: `/ops helm upgrade RELEASE --set KEY=VALUE -n NAMESPACE`";
+
+export async function locateValues(given: ReleaseSearch): Promise<LocatedValues | Refusal> {
+  const [original, twin] = given.objects.filter((object) => isNamed(object, given.workload));
+  if (original === undefined || twin !== undefined)
+    return refuse("unsupported-strategy", `The release does not render exactly one ${workloadName(given)}.`, hint);
+  const search = { ...given, fields: fieldsFor(original, given.fields) };
+  let last: Proved | null = null;
+  for (const [index, field] of search.fields.entries()) {
+    const workload: KubeObject = last?.workload ?? original;
+    if (hasValue(workload, field)) continue;
+    const due = search.fields.filter((one, other) => other <= index || hasValue(workload, one));
+    const proof: Proved | Refusal = await changeField(search, goalOf(field, workload), due, last?.changes ?? []);
+    if (isRefusal(proof)) return proof;
+    last = proof;
+  }
+  if (last !== null) return { changes: last.changes, changed: last.changed };
+  const message = `The release already has this for ${workloadName(search)}.`;
+  return refuse("already-so", message, "If the cluster differs, somebody has changed it without Helm.");
+}
+
+async function changeField(
+  search: ReleaseSearch,
+  goal: Goal,
+  due: readonly WantedField[],
+  earlier: readonly Assignment[],
+): Promise<Proved | Refusal> {
+  const layers: readonly Layer[] = [
+    { values: assigned(search.values, earlier), isOwn: true, isParents: false, isLocked: false },
+    { values: search.defaults, isOwn: false, isParents: false, isLocked: false },
+  ];
+  const candidates = valuesCandidates(layers, valuesReadBy(search.templates), goal)
+    .filter(({ layer, assignments }) => layer.isOwn && assignments.length > 0)
+    .toSorted(byNarrowness);
+  const renders: (readonly KubeObject[] | Refusal)[] = [];
+  const prove = async (changes: readonly Assignment[]): Promise<Proved | Failed> => {
+    const after = await search.render(changes);
+    renders.push(after);
+    if (isRefusal(after)) return misses(`fails with “${oneLine(after.message, 160)}”`);
+    const proof = await proveExactly(search.objects, after, search, due);
+    return proof.kind === "failed" ? proof : { ...proof, changes };
+  };
+  const choice = await choose<ValuesCandidate<Layer>, Proved>(
+    candidates,
+    ({ assignments }) => ({
+      key: JSON.stringify(assignments),
+      obstacle: null,
+      prove: () => prove([...earlier, ...assignments]),
+    }),
+    (a, b) => placeName(a) !== placeName(b),
+  );
+  if (isRefusal(choice)) return choice;
+  if (choice.kind === "chosen") return choice.proof;
+  const field = fieldName(goal, search);
+  if (choice.kind === "several")
+    return refuse("unsupported-strategy", `Both ${choice.both.map(placeName).join(" and ")} can set ${field}.`, hint);
+  const lines = [`No value of the release changes only ${field}.`, ...describeRejected(choice.rejected, placeName)];
+  const failure = renders.every(isRefusal) ? renders[0] : undefined;
+  return failure ?? refuse("unsupported-strategy", lines.join(" "), hint);
+}
+
+/** For values that were found earlier. null if the renders differ by the fields and nothing else; else it completes "The edit …". */
+export async function checkValues(
+  before: readonly KubeObject[],
+  after: readonly KubeObject[],
+  given: Target,
+): Promise<string | null> {
+  const fields = fieldsFor(before.find((object) => isNamed(object, given.workload)) ?? {}, given.fields);
+  const proof = await proveExactly(before, after, { ...given, fields }, fields);
+  return proof.kind === "failed" ? proof.reason : null;
+}
+
+async function proveExactly(
+  before: readonly KubeObject[],
+  after: readonly KubeObject[],
+  target: Target,
+  due: readonly WantedField[],
+): Promise<Omit<Proved, "changes"> | Failed> {
+  const own = await checkRender(after, async () => compare(before, before, after), target, due);
+  if (own.kind === "failed") return own;
+  if (own.extras[0] !== undefined) return doesMore(`also changes ${describe(own.extras[0])}`);
+  return { kind: "proved", changed: own.comparison.changed, workload: own.workload };
+}
+
+const placeName = ({ path }: ValuesCandidate<Layer>): string => oneLine(formatValuePath(path), 200);
