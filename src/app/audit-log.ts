@@ -66,7 +66,7 @@ export async function openAuditLog({
   closing.add(() => store.close());
   const newestAt = (await store.audit.head())?.at ?? 0;
   const restores = new Restores({ store, clock, auditChannel: (tx) => storedAuditChannel(tx, config) });
-  // The log says that it was restored before it says anything else.
+  // Record the restore before anything else.
   await restores.refresh();
   const accepted = acceptedKeys(directory);
   if (accepted.includes("audit.pem")) setPublicHalfAside(folder, clock.now());

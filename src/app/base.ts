@@ -35,7 +35,7 @@ export interface AppContext {
   readonly clock: Clock;
   /** Why the clock can't be trusted at the moment, or null. */
   readonly wrongClock: () => Refusal | null;
-  /** null: the store is a file in the data directory. */
+  /** null if the store is a file in the data directory. */
   readonly database: ConnectedDatabase | null;
   readonly version: string;
   /** An id of this process, unique among all that ever use the store. */
@@ -43,7 +43,7 @@ export interface AppContext {
   readonly closing: Closing;
   readonly notifier: WriteNotifier;
   readonly knownOf: (directory: People) => People;
-  /** In place of the providers that the configuration names. */
+  /** Replaces the providers that the configuration names. */
   readonly openProviders?: OpenProviders;
 }
 

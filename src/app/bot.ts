@@ -31,11 +31,11 @@ export interface BotOptions {
   readonly clusterNamesOf?: (person: Person, cluster: string) => ClusterNames | null;
   /** Replaces the configured access targets outside Kubernetes; for tests. */
   readonly accessTargets?: AccessTargets;
-  /** In place of the NATS servers that the configuration names; for the demo and tests. */
+  /** Replaces the NATS servers that the configuration names, for the demo and tests. */
   readonly openBroker?: OpenBroker;
   /** Wraps Slack's directory to add other knowledge about people. */
   readonly knownOf?: (directory: People) => People;
-  /** In place of the providers that the configuration names; for tests. */
+  /** Replaces the providers that the configuration names, for tests. */
   readonly openProviders?: OpenProviders;
   /** Replaces Slack's documented rate limits, to measure the bot without them. */
   readonly pace?: Pace;
@@ -48,9 +48,9 @@ export interface Bot {
   readonly port: number | null;
   /** The port of health, readiness and metrics; null if it was in use. */
   readonly operationsPort: number | null;
-  /** Every path that it answers on either port. `:id` stands for any one part. */
+  /** Every path that it serves on either port. `:id` matches any one segment. */
   readonly paths: readonly string[];
-  /** Resolves with Slack's reason when the connection ended for good. */
+  /** Resolves with Slack's reason when the connection has ended permanently. */
   readonly ended: Promise<string>;
   /** Hands a token grant's kubeconfig to its holder, once. The caller must have verified the holder's sign-in. */
   handOverKubeconfig(grant: RequestId, toUserId: string): Promise<HandedOver | Refusal>;

@@ -29,7 +29,10 @@ export function commitIn(root: string): string | null {
     : `${head}-dirty-${createHash("sha256").update(changes).digest("hex").slice(0, 7)}`;
 }
 
-/** Without the other variables: `GIT_DIR` would name another repository, and Git needs none of the bot's secrets. */
+/**
+ * Runs without the other environment variables, because `GIT_DIR` would name another repository, and Git needs none of
+ * the bot's secrets.
+ */
 function git(root: string, args: readonly string[]): Buffer | null {
   const { PATH, HOME } = process.env;
   const { status, stdout } = spawnSync("git", ["--no-optional-locks", ...args], {

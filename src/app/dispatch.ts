@@ -238,7 +238,7 @@ async function personAt(deps: Deps, origin: Origin, channelId: string | null): P
 }
 
 async function guardedReply(deps: Deps, work: () => Promise<Reply>): Promise<Reply> {
-  // Told apart here, not by isRefusal: a reply that holds a refusal has the same kind as the refusal itself.
+  // isRefusal can't be used here, because a reply that holds a refusal has the same kind as the refusal itself.
   const done = await guard(deps, async () => ({ reply: await work() }));
   return "reply" in done ? done.reply : { kind: "refusal", refusal: done };
 }

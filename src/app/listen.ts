@@ -46,7 +46,7 @@ export async function listenForCommandLine(
       },
       prunable: () => prunable(),
       takeAcceptances: async () => {
-        // A round that is under way may have looked for the file already.
+        // A running round may already have checked for the file.
         await checkpointer.check();
         await checkpointer.check();
         await takeSettings();

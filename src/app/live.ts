@@ -32,9 +32,9 @@ export interface LiveSystemsSettings {
   readonly log: Log;
   /** The Slack account of a sign-in. */
   readonly accountOf: (subject: Subject) => string | null;
-  /** In place of those that the configuration names. */
+  /** Replaces the targets that the configuration names. */
   readonly accessTargets?: AccessTargets | undefined;
-  /** In place of NATS. */
+  /** Replaces NATS. */
   readonly openBroker?: OpenBroker | undefined;
 }
 

@@ -1,4 +1,4 @@
-// Keeps the bot's own secrets from the receivers that are no outside system: the sign-in and the collector of traces.
+// Keeps the bot's own secrets from the receivers that are not outside systems: the sign-in provider and the trace collector.
 import type { Config } from "../core/config/config.ts";
 import type { Lookup, Receiver } from "../core/secrets/own-secret-places.ts";
 import { ownSecretsOf, unlessOwn } from "../core/secrets/own-secrets.ts";

@@ -85,7 +85,7 @@ function policyView(planner: Pick<CommandDeps, "deps" | "portsFor">): PolicyView
       const question = planned ?? (await simulateLive(deps, command, person));
       if (isRefusal(question)) return question;
       if (commandContext !== undefined) return withIncidents(deps, question, typedIn(commandContext, command.verb));
-      // Another verb asks, for a part of its own answer.
+      // Another verb runs this for a part of its own answer.
       const { typed: _, ...part } = question;
       return withIncidents(deps, part);
     },

@@ -2,7 +2,7 @@
 import type { Clock, MachineClock } from "../core/ports/clock.ts";
 
 export interface SteadyClock extends Clock {
-  /** How much later the machine's time of day is than this clock: nonzero once it was set. */
+  /** How far the machine's wall clock is ahead of this clock. It is nonzero once the machine's time was changed. */
   skewMs(): number;
 }
 

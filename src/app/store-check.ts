@@ -9,7 +9,7 @@ import type { ConnectedDatabase } from "../store/postgres/open.ts";
 
 export interface Stores {
   readonly config: Pick<Config, "dataDirectory" | "database">;
-  /** null: the store is a file in the data directory. */
+  /** null if the store is a file in the data directory. */
   readonly database: Pick<ConnectedDatabase, "where" | "head" | "holds"> | null;
   readonly log: Log;
 }

@@ -1,4 +1,4 @@
-// Reads the accepted settings from the store, and builds the configuration that they give beside the file.
+// Reads the accepted settings from the store, and combines them with the file into a configuration.
 // The policy is stored as the text that people approved, so an upgrade needs no migration and never looks like a
 // change.
 import { join } from "node:path";
@@ -20,7 +20,7 @@ export interface Accepted {
   /** As it is stored. */
   readonly source: JsonObject;
   readonly at: number | null;
-  /** What an upgrade took from the file for a `source` of an earlier version. null: no upgrade has done so. */
+  /** The parts that an upgrade took from the file for a `source` of an earlier version. null if no upgrade has done so. */
   readonly adopted: JsonObject | null;
 }
 

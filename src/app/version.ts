@@ -20,7 +20,7 @@ export interface BuildInfo {
 
 export const buildInfoName = "build.json";
 
-/** Beside `src/` in a checkout, one folder further up in the built package. */
+/** The root is next to `src/` in a checkout, and one folder further up in the built package. */
 const roots = ["../../", "../../../"];
 
 /** The path of a file that is shipped beside package.json. */

@@ -1,4 +1,4 @@
-// Defines what each kind of change must say about itself: its name, its digest and its card.
+// Defines what each kind of change must provide: its name, its digest and its card.
 import type { Json, JsonObject } from "../core/json/json.ts";
 import type { Piece } from "../core/messages/message.ts";
 import type { Place } from "../core/policy/policy.ts";

@@ -45,7 +45,7 @@ export function commitView(change: CommitChange): ChangeView {
     card: () => ({ kind: "lines", title, lines: lines() }),
     text: () => [title, diff()].join("\n"),
     json: () => ({ ...meaning, objects: all.map((one) => objectView(one).json()) }),
-    // A change of what the apps render shows in no line.
+    // A change in what the apps render does not show in any line of the files.
     call: () => ({
       content: [meaning, apps.map(({ fingerprint }) => fingerprint)],
       says: "the files, or what the apps render from them, changed",

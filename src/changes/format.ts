@@ -42,7 +42,7 @@ export function moreInDiff(hidden: number): Piece {
   };
 }
 
-/** The start or the removal of an Argo CD sync in words, or null if only its JSON says all of it. */
+/** Describes the start or removal of an Argo CD sync. Returns null if only its JSON describes it fully. */
 export function operationLine({
   before,
   after,

@@ -34,7 +34,7 @@ export function impliedByPlan(
   asked: InvocationWithIntent,
   environmentOf: (cluster: string) => string,
 ): readonly Implied[] {
-  // Waiting commits are no part of what the verb does. They have questions of their own.
+  // Waiting commits are not part of what the verb does. They have their own questions.
   const waiting = commitIn(changes)?.waiting.objects ?? [];
   const objects = allObjectChanges(changes).filter((change) => !waiting.includes(change));
   const typed = typedObjects.filter(({ runBy }) => runBy === undefined);

@@ -41,7 +41,7 @@ export function objectView(change: PreviewedChange): ChangeView {
         name: object.name,
         uid: object.uid,
       },
-      // Not the body: it may hold Secret values, and the fields below say what it does.
+      // The body is left out, because it may hold Secret values, and the fields below describe its effect.
       call: { method: call.method, path: call.path, query: call.query },
       fields: fields().map(({ path, before, after }) => ({ path, before: before ?? null, after: after ?? null })),
     }),

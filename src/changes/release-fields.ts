@@ -1,4 +1,4 @@
-// Tells the fields that `set image` and `scale` change from those that take an `apply`.
+// Distinguishes the fields that `set image` and `scale` change from those that need an `apply`.
 
 /** A version label or a checksum follows from the images. */
 const ofRelease =

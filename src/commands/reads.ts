@@ -50,7 +50,7 @@ const backups = [
 const spark = ["sparkapplications.sparkoperator.k8s.io", "scheduledsparkapplications.sparkoperator.k8s.io"];
 const secretSources = ["certificates.cert-manager.io", "externalsecrets.external-secrets.io"];
 
-/** What `get` and `describe` show besides the kinds that the admin lists. */
+/** The resources that `get` and `describe` show in addition to the kinds that the admin lists. */
 const usual = [
   ...jobs,
   ...backends,
@@ -87,7 +87,7 @@ const diagnosed = [
 
 export const readByWatches: readonly Resource[] = [...diagnosed, ...backups];
 
-/** What a verb reads besides its targets, the kinds that it shows and those that it writes. */
+/** The resources that a verb reads in addition to its targets, the kinds that it shows and those that it writes. */
 const further: Readonly<Record<string, readonly Resource[]>> = {
   status: [...rollouts, ...jobs, ...spark],
   diagnose: diagnosed,
@@ -131,7 +131,7 @@ const further: Readonly<Record<string, readonly Resource[]>> = {
   "spark size": [...usual, ...usage, log],
 };
 
-/** Kinds that are in no namespace, so that a RoleBinding gives no right on them. The leases of nodes are in one of their own. */
+/** Cluster-scoped kinds, on which a RoleBinding gives no right. Node leases are in a namespace of their own. */
 const clusterScoped: ReadonlySet<string> = new Set([
   "namespaces",
   "nodes",

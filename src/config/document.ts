@@ -28,7 +28,7 @@ function unreadable({ line, says, hint }: TextDecodeProblem): ConfigDocument {
 
 function parsed(text: string): ConfigDocument {
   const lines = new LineCounter();
-  // At its usual level the library prints a warning of its own for an unquoted `{{name}}`.
+  // At its default log level, the library prints its own warning for an unquoted `{{name}}`.
   const document = parseDocument(text, {
     lineCounter: lines,
     logLevel: "error",

@@ -1,6 +1,6 @@
 // Lists the keys of the configuration that need no approval, each with its reason. Every other key needs one.
 
-/** A key stands for all keys below it. Only sections and their own keys can be listed. */
+/** A key covers all keys below it. Only sections and their own keys can be listed. */
 export const harmlessKeys: Readonly<Record<string, string>> = {
   command: "Slack's app decides which command reaches the bot.",
   slackBlocks: "It chooses between two layouts of the same content.",
@@ -20,5 +20,5 @@ export const harmlessKeys: Readonly<Record<string, string>> = {
   "operations.host": "It serves health and counts, and takes no command.",
 };
 
-/** The accepted settings are in the store, so they can't say which store it is. These are pinned outside the file. */
+/** The accepted settings are in the store, so they can't choose the store. These keys are pinned outside the file. */
 export const storeKeys: readonly string[] = ["dataDirectory", "database", "audit.checkpoints"];

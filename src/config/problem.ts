@@ -11,11 +11,11 @@ export type Path = Problem["path"];
 
 export interface ConfigError {
   readonly file: string;
-  /** From 1. */
+  /** Counted from 1. */
   readonly line: number;
   /** e.g. `policy.rules[3].when.verbs[0]`; "" for the file as a whole. */
   readonly path: string;
-  /** What was found, as JSON, shortened; "" where something is missing. */
+  /** The value that was found, as shortened JSON. "" if something is missing. */
   readonly came: string;
   /** One sentence: what is wrong and what would be right. */
   readonly says: string;
@@ -67,7 +67,7 @@ export function errorText({ file, line, path, says }: ConfigError): string {
 
 /** The value as JSON, at most 80 characters of it. */
 export function formatConfigValue(value: unknown): string {
-  // Masked before it is cut: half a secret has no shape.
+  // Mask before cutting, because half a secret matches no pattern.
   const text = value === undefined ? "nothing" : JSON.stringify(maskFields(value as Json, () => "***"));
   return text.length > 80 ? `${text.slice(0, 79)}…` : text;
 }

@@ -81,7 +81,7 @@ function checkNumber(source: string, value: number, { expected, key }: WrittenSc
   return expected === undefined && /^\d+e\d+$/i.test(source) ? `${read} For a text, write "${source}".` : null;
 }
 
-/** `types` is empty where anything may stand. */
+/** `types` is empty if any type is allowed. */
 function checkText(text: string, types: readonly string[]): string | null {
   if (/^(yes|no|on|off)$/i.test(text) && (types.length === 0 || types.includes("boolean"))) {
     const forText = types.length === 0 || types.includes("string") ? `, or "${text}" for the text` : "";

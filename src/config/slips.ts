@@ -4,7 +4,7 @@ import { oldName, type Schema } from "../core/config/settings.ts";
 import { type Path, type Problem, pathText } from "./problem.ts";
 import { checkScalar } from "./scalar-slips.ts";
 
-/** It is a warning where the file loads. Otherwise it may be the cause of an error. */
+/** A likely typing mistake. It is a warning if the file loads. Otherwise it may be the cause of an error. */
 export interface Slip extends Problem {
   readonly line: number;
   /** The path of the error that it would cause. */

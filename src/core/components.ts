@@ -17,7 +17,7 @@ export interface ComponentInfo {
   readonly unready: boolean;
   /** Whether short outages, such as a reconnect, are normal and not reported. */
   readonly blinks: boolean;
-  /** Whether the audit channel already hears of it, through an event or a message of its own. */
+  /** Whether an event or a separate message already reports it in the audit channel. */
   readonly isReportedInAuditChannel: boolean;
 }
 

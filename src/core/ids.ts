@@ -13,7 +13,7 @@ export type ClusterName = Branded<"ClusterName">;
 export type GroupName = Branded<"GroupName">;
 /** One human: an IdP subject when linked, a Slack account otherwise. Two accounts of one human share it. */
 export type HumanId = Branded<"HumanId">;
-/** 128 random bits in base64url: holding it is a right. */
+/** 128 random bits in base64url. Knowing the value grants access. */
 export type Nonce = Branded<"Nonce">;
 
 /** The request id of jobs that belong to no request. */
@@ -48,7 +48,7 @@ function sevenLetters(random: RandomBytes): string {
   return [...random(7)].map((byte) => letters[byte & 31]).join("");
 }
 
-/** What a person typed, as a request id, or null. Accepts capitals and look-alikes (o for 0, i and l for 1). */
+/** Parses a typed request id, or returns null. Accepts capitals and look-alikes (o for 0, i and l for 1). */
 export function parseRequestId(text: string): RequestId | null {
   const id = `r-${normalizeTypedId(text, "r")}`;
   return requestIdPattern.test(id) ? (id as RequestId) : null;

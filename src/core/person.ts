@@ -41,7 +41,7 @@ export interface Link extends Subject {
   readonly steppedUpAt: number | null;
 }
 
-/** How the human behind an account is known, weakest first. */
+/** How well the human behind an account is verified, weakest first. */
 export const assurances = ["none", "directory", "linked", "linked-step-up"] as const;
 export type Assurance = (typeof assurances)[number];
 
@@ -50,14 +50,14 @@ export interface Person {
   readonly account: SlackAccount;
   readonly subject: Subject | null;
   readonly assurance: Assurance;
-  /** For showing only. */
+  /** For display only. */
   readonly name: string;
   /** IANA zone of the person's Slack profile; "UTC" when unknown. */
   readonly zone: string;
   readonly groups: readonly GroupName[];
   /**
-   * The subset of `groups` that is known too weakly for the top tiers: only from Slack user groups, which Slack's
-   * admins can edit.
+   * The `groups` that come only from Slack user groups, which Slack's admins can edit. They don't count for rules that
+   * require sign-in.
    */
   readonly weakGroups?: readonly GroupName[];
   /**
@@ -70,7 +70,7 @@ export interface Person {
    * person as a member.
    */
   readonly unknownGroups?: readonly GroupName[];
-  /** While the sign-in is outdated: those of `weakGroups` that a new one may confirm. */
+  /** While the sign-in is outdated, the `weakGroups` that a new sign-in may confirm. */
   readonly unconfirmedGroups?: readonly GroupName[];
   /** The schedules for which the person is on call. Absent if that was not looked up. */
   readonly onCall?: readonly string[];
@@ -97,7 +97,7 @@ export interface Person {
     /** Slack ids. In clusters it reads only what one of these people may read too. */
     readonly readsFor?: readonly string[];
   };
-  /** The agent that asks with this person's token; absent where they ask themselves. */
+  /** The agent that acts with this person's token. Absent if the person acts directly. */
   readonly agent?: Agent;
 }
 
@@ -109,7 +109,7 @@ export interface PersonRef {
   readonly agent?: Agent;
 }
 
-/** One human, one id: the linked subject counts; without one the Slack account does. */
+/** Returns one id for each human: the linked subject, or else the Slack account. */
 export function humanOf(account: SlackAccount, subject: Subject | null): HumanId {
   if (subject !== null) return asHumanId(`oidc:${subject.issuer}#${subject.subject}`);
   return asHumanId(`slack:${account.enterpriseId ?? account.teamId}/${account.userId}`);
@@ -134,15 +134,15 @@ export interface Loan {
   readonly delegation: DelegationId;
   /** The delegator. The delegate can't use the loan to approve anything that the delegator requested or wrote. */
   readonly by: PersonRef;
-  /** Other ids of theirs (`Person.alsoKnownAs`), under which they may have asked or voted before. Absent: none. */
+  /** The delegator's other ids (`Person.alsoKnownAs`), under which they may have requested or voted before. */
   readonly alsoKnownAs?: readonly HumanId[];
   /** The delegator's current assurance level. */
   readonly assurance: Assurance;
-  /** Those of the lent groups that the delegator is in now, directly. */
+  /** The delegated groups of which the delegator is a direct member now. */
   readonly groups: readonly GroupName[];
   /** The subset of `groups` whose membership is known too weakly for the top tiers. */
   readonly weakGroups: readonly GroupName[];
-  /** Lent groups that only an outdated sign-in confirms. They are not in `groups`, but still allow a denial. */
+  /** Delegated groups that only an outdated sign-in confirms. They are not in `groups`, but still allow a denial. */
   readonly lapsedGroups?: readonly GroupName[];
   readonly until: number;
 }

@@ -1,7 +1,7 @@
 // Lists every refusal code with its meaning. `docs/reference/refusals.md` is generated from it.
 
 export const refusalCodes = {
-  // Reading what was typed
+  // Parsing
   "no-such-verb": "Unknown command.",
   "missing-argument": "The command lacks a word.",
   "bad-argument": "A word or flag has an invalid value.",
@@ -48,7 +48,7 @@ export const refusalCodes = {
   "slow-manifest": "Reading the manifest took too long.",
   "unreadable-file": "The file can't be fetched, or is not text.",
   "cannot-render": "The bot can't render an app of Argo CD or Flux as its controller would.",
-  // Who
+  // Identity
   "not-a-member": "Guests, bots, deactivated and foreign accounts can't request or approve.",
   "shared-channel": "The bot does nothing in channels that are shared with other organisations.",
   "missing-scope": "The Slack app lacks a scope. Update its manifest and reinstall it.",

@@ -5,9 +5,9 @@ import type { Edits } from "./records/edit.ts";
 import type { RefusalCode } from "./refusal-codes.ts";
 
 /**
- * `message` says what is wrong, with the value in it; `hint` says what to type or do next and lists what would have been
- * right. Both are plain text: other people's words in them are escaped by whoever renders them. A command stands in backticks with
- * `/ops ` before it, whatever the slash command is called here: the surface writes it as people can type it (`command-text.ts`).
+ * `message` says what is wrong, and names the value. `hint` says what to type or do next, and lists the valid choices.
+ * Both are plain text, and renderers escape untrusted words in them. Write a command in backticks with `/ops ` before
+ * it. The surface replaces that with the real slash command (`command-text.ts`).
  */
 export interface Refusal {
   readonly kind: "refusal";
@@ -31,7 +31,7 @@ export interface Refusal {
   /** Ways to fix the typed command, for code that lacks its text: parameter → new value, or null to leave it out. */
   readonly instead?: readonly Readonly<Record<string, string | null>>[];
   readonly wrongFlag?: WrongFlag;
-  /** Of a submitted form: field → what to show under it. */
+  /** For a submitted form: field → the error to show under it. */
   readonly atFields?: Readonly<Record<string, string>>;
   /** For `field-conflict`: each field, and the manager that owns it. */
   readonly conflicts?: readonly FieldConflict[];
@@ -59,7 +59,7 @@ export interface FieldConflict {
   readonly owner: string;
   /** The full name of the object. */
   readonly object?: string;
-  /** What the field holds and what it was to hold, in words; absent where that may be a secret. */
+  /** The field's current and wanted values, as text. Absent if they may be secret. */
   readonly values?: { readonly there: string; readonly wanted: string };
 }
 

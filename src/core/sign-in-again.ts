@@ -1,4 +1,4 @@
-// What a person whose groups have expired is told to do, in the same words everywhere.
+// The shared instructions for a person whose groups have expired.
 
 export const signInAgainHint = "To sign in again, type `/ops login`";
 

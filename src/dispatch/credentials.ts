@@ -13,7 +13,7 @@ import { isFirst } from "./once.ts";
 import type { Parsed } from "./parse/parsed.ts";
 import { plainText } from "./parse/tokens.ts";
 
-/** Ask this before answering a command that was not understood: that answer would quote its words. */
+/** Call this before answering a command that was not understood, because that answer would quote its words. */
 export function credentialInCommand(
   { origin, text, document }: CommandInput,
   parsed: Parsed | Refusal,
@@ -25,7 +25,10 @@ export function credentialInCommand(
   return isTaken ? null : credentialRefusal("attachment", credentialKinds(document.text));
 }
 
-/** A leaked token is a reason to stop things, so these go on without it. null: the command stays refused. */
+/**
+ * A leaked token is a reason to stop things, so commands that stop something run without the credential. Returns null
+ * if the command stays refused.
+ */
 export function despiteCredential(verb: string, input: CommandInput): CommandInput | null {
   const text = escapedText(redact(plainText(input.text)));
   const stops = ["halt", "freeze", "revoke", "cancel"].includes(verb);

@@ -2,7 +2,7 @@
 import type { People } from "../core/ports/people.ts";
 import { isRefusal } from "../core/refusal.ts";
 
-/** False while the directory does not answer: nobody is passed over on a guess. */
+/** Returns false while the directory does not answer, so that nobody is skipped on a guess. */
 export async function isDeactivated(people: People, userId: string): Promise<boolean> {
   const person = await people.person(userId);
   return isRefusal(person) && person.isDeactivated === true;

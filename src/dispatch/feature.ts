@@ -65,9 +65,12 @@ export interface Feature {
   /** Called once. Throws where the configuration can't work, which stops the start. */
   readonly serve?: (context: ServeContext) => Served;
 
-  /** Finishes what an earlier process left. */
+  /** Finishes the work that an earlier process left. */
   readonly start?: (deps: Deps) => Done;
-  /** The store was restored. Ends what could repeat a change or give a right back. Runs before open requests are reset. */
+  /**
+   * Called after the store was restored, before open requests are reset. Ends anything that could repeat a change or
+   * give a right back.
+   */
   readonly onRestore?: (deps: Deps, tx: Tx) => Done;
   /** Runs in the background on every replica, from the start until the signal aborts. It must not reject. */
   readonly run?: (handling: CommandDeps, signal: AbortSignal) => Done;
@@ -76,7 +79,7 @@ export interface Feature {
 
   /** Adds facts that rules ask about. A missing fact never allows anything. */
   readonly facts?: (deps: Deps, question: Question) => Promise<Question>;
-  /** Can only refuse. Asked right before a request is claimed, and again when it resumes after a crash. */
+  /** Can only refuse. Called right before a request is claimed, and again when it resumes after a crash. */
   readonly checkStart?: (deps: Deps, request: Request) => Promise<Refusal | null>;
   /** A request was stored in a new state. In a transition it runs before the audit records; for a new request, after them. */
   readonly onTransition?: (deps: Deps, tx: Tx, request: Request) => Done;
@@ -100,14 +103,17 @@ export interface Feature {
   };
   /** Returns the effect that makes this change in an outside system, or null where the change is not this feature's. */
   readonly effect?: (deps: Deps, id: RequestId, change: EffectChange) => Effect | Refusal | null;
-  /** Returns an outside system that the feature itself stands for. */
+  /** Returns an outside system that the feature itself represents. */
   readonly effectSystem?: (deps: Deps, key: string) => EffectSystem | null;
   /** Watches a kind of goal that the kernel can't. A goal without a watcher is never reached. */
   readonly goals?: { readonly [K in keyof FeatureGoals]?: GoalWatcher<FeatureGoals[K]> };
-  /** Asked when all goals are reached. A refusal leaves the request unconfirmed; a function runs in the transaction that ends it. */
+  /**
+   * Called when all goals are reached. A refusal leaves the request unconfirmed. A returned function runs in the
+   * transaction that ends it.
+   */
   readonly confirm?: (deps: Deps, request: Request) => Promise<Refusal | InTransition | null>;
   readonly temporaryChanges?: TemporaryChangeHooks;
-  /** Required of a feature that stores a cluster's name in something that lasts. */
+  /** Required if the feature stores a cluster's name in a lasting record. */
   readonly clusterRecords?: ClusterRecordHooks;
 
   /** Without it, only exact commands are understood. */
@@ -118,7 +124,7 @@ export interface Feature {
   readonly afterRead?: (deps: Deps, read: ResolvedCommand, answer: Message | Refusal) => Promise<Message | Refusal>;
   /** Somebody joined, left, pinned, edited or deleted in a channel that the bot created. */
   readonly onChatEvent?: (handling: CommandDeps, event: ChatEvent) => Done;
-  /** Slack has refused a message to this channel for good. Can throw `TryLater`. */
+  /** Called when Slack has permanently refused a message to this channel. Can throw `TryLater`. */
   readonly onUndelivered?: (deps: Deps, channelId: string, reason: string) => Done;
   /** Returns parts of App Home: what is broken, for its top, and buttons, for its end. `mayRead` asks the policy about a verb. */
   readonly home?: (deps: Deps, mayRead: (verb: string) => boolean) => Promise<readonly Part[]>;
@@ -160,7 +166,7 @@ interface FormHooks {
 export interface ServeContext {
   readonly handling: CommandDeps;
   readonly version: string;
-  /** The whole accepted configuration, as of now. */
+  /** Returns the whole configuration that is currently accepted. */
   readonly inForce: () => Config;
   /** Reads the environment variables that the configuration names. */
   readonly secrets: { readonly named?: (name: string) => string | undefined };
@@ -194,7 +200,7 @@ export interface FeatureGoals {
   readonly procedure: Extract<Goal, { kind: "procedure" }>;
   readonly commit: {
     readonly afterwards: readonly Goal[];
-    /** Watches one of them with the kernel's watchers, and shows its progress. */
+    /** Watches one goal with the kernel's watchers, and shows its progress. */
     readonly watch: (goal: Goal) => Promise<GoalOutcome>;
     /** While a pull request waits, the plan's `verifyWithinMs` does not run. This starts it. */
     readonly startTimer: () => void;
@@ -228,7 +234,10 @@ interface TemporaryChangeHooks {
 export interface ClusterRecord {
   /** As a card names it: `grant r-4k7m2qx`, `2 watches`. */
   readonly what: string;
-  /** When its cluster is renamed. `clean-up`: it follows, and the bot must still remove or undo something there. */
+  /**
+   * What happens to the record when its cluster is renamed. `clean-up`: it follows, and the bot must still remove or
+   * undo something there.
+   */
   readonly fate: "follows" | "clean-up" | "ends";
 }
 

@@ -28,7 +28,7 @@ export type Watchers = Map<RequestId, { readonly abort: AbortController; readonl
 
 /** The check whether a change helped. It only reads, so the executor does not load it. */
 export interface ChangeChecks {
-  /** Notes how the workloads are before the first write. null where nothing is checked afterwards. */
+  /** Records the workloads' state before the first write. Returns null if nothing is checked afterwards. */
   noteBefore(request: Request, plan: Plan, requester: Person): Promise<AfterChange | null>;
   /** Replaces an earlier check of the same request. Returns at once. */
   start(request: Request, until?: AbortSignal): void;
@@ -95,7 +95,7 @@ export interface ResolvedCommand {
   readonly invoked: Invoked;
   readonly commandContext: CommandContext;
   readonly context: DefaultScope;
-  /** Asked before a refusal is recorded: the reply to what an inexact name meant, or null. */
+  /** Called before a refusal is recorded. Returns the reply for what an inexact name meant, or null. */
   readonly otherReading?: (code: Refusal["code"]) => Promise<Reply | null>;
 }
 
@@ -110,7 +110,7 @@ export interface ReadNote {
 
 export interface ReadLog {
   note(person: Person, verb: string, channel: string, outcome: ReadNote["outcome"]): void;
-  /** Writes what is gathered; called by a timer, when full, and before a clean end. */
+  /** Writes the buffered records. Called by a timer, when the buffer is full, and before a clean shutdown. */
   flush(): Promise<void>;
 }
 

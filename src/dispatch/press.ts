@@ -1,4 +1,4 @@
-// Handles buttons other than votes. Each stands for a command, and is authorised as if the person had typed it.
+// Handles buttons other than votes. Each represents a command, and is authorised as if the person had typed it.
 
 import type { RequestId } from "../core/ids.ts";
 import type { Person } from "../core/person.ts";

@@ -5,7 +5,7 @@ import { RateLimiterMemory, RateLimiterRes } from "rate-limiter-flexible";
 import { type Refusal, refuse } from "../core/refusal.ts";
 
 export interface PersonRate {
-  /** Counts one; a refusal when the person's minute is used up. */
+  /** Counts one call. Refuses if the person has reached the limit for this minute. */
   take(userId: string): Promise<Refusal | null>;
 }
 

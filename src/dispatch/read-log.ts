@@ -7,7 +7,7 @@ import type { ReadLog, ReadNote } from "./handling.ts";
 /** A batch of this size is written at once. Smaller ones wait for the timer. */
 const maxBatchSize = 200;
 
-/** What a kill loses is at most one batch of reads: no change depends on them. */
+/** A crash loses at most one batch of reads, and no change depends on them. */
 export function makeReadLog(deps: Pick<Deps, "store" | "clock" | "log" | "channels" | "nudge">): ReadLog {
   let notes: ReadNote[] = [];
   let flushing: Promise<void> = Promise.resolve();

@@ -16,9 +16,9 @@ export interface UnattendedRead {
   readonly person: Person;
   /** Everybody in it will see the answer. */
   readonly channelId: string;
-  /** For a target that names none. */
+  /** The default for a target that names no cluster. */
   readonly cluster: string | null;
-  /** It repeats by itself, so the audit log gets what is announced of it, and not a line for each read. */
+  /** The read repeats by itself, so the audit log records what is announced, and not each read. */
   readonly isRoutine?: true;
 }
 

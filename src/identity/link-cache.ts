@@ -9,7 +9,7 @@ import type { AccountLink } from "../core/records/sign-in.ts";
  * replica's commits arrive a second or two later.
  */
 export interface LinkCache {
-  /** The one of the configured provider that has not ended, or null. */
+  /** Returns the account's active link to the configured provider, or null. */
   ofAccount(account: SlackAccount): AccountLink | null;
   ofSubject(subject: Subject): AccountLink | null;
   /** The account's link to another provider that has not ended. */
@@ -18,7 +18,7 @@ export interface LinkCache {
   inGroups(idpGroups: readonly string[]): readonly SlackAccount[];
   /** The links that have a refresh token, of any provider. */
   renewing(): readonly AccountLink[];
-  /** Every id of accounts and subjects that were ever linked to this account, over any number of links; its own among them. */
+  /** Returns the ids of all accounts and subjects that were ever linked to this account, directly or not, including its own. */
   idsOf(account: SlackAccount): readonly HumanId[];
   /** Stores a committed link, unless a later revision of it is already known. */
   keep(link: AccountLink): void;

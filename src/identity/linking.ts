@@ -5,7 +5,7 @@ import type { AccountLink } from "../core/records/sign-in.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 
 export interface LinkFacts {
-  /** For a link that has to be made. */
+  /** The id to use if a new link is created. */
   readonly id: string;
   readonly account: SlackAccount;
   readonly proven: Authentication;
@@ -15,7 +15,7 @@ export interface LinkFacts {
   readonly ofSubject: AccountLink | null;
   /** The account's link to a provider other than the configured one. It gives no rights and is replaced. */
   readonly outdated: AccountLink | null;
-  /** Whether the account of `ofSubject` is a full, active member now; "unknown" when Slack does not say. */
+  /** Whether the account of `ofSubject` is a full, active member now. "unknown" if Slack does not answer. */
   readonly otherAccount: "active" | "gone" | "unknown";
   readonly now: number;
 }
@@ -31,7 +31,7 @@ export interface Linking {
   readonly ends: readonly AccountLink[];
 }
 
-/** One active Slack account per subject, one subject per account; fails closed while Slack does not say. */
+/** Allows one active Slack account per subject, and one subject per account. Fails closed while Slack does not answer. */
 export function decideLink(facts: LinkFacts): Linking | Refusal {
   const { account, proven, ofAccount, ofSubject, outdated, now } = facts;
   if (ofAccount !== null) {

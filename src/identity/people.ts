@@ -26,7 +26,7 @@ export interface CachingPeople extends People {
 
 export interface Overlay {
   readonly book: LinkCache;
-  /** Of the policy in force. */
+  /** The groups of the policy in force. */
   readonly groups: () => readonly GroupConfig[];
   readonly clock: Clock;
   readonly groupMaxAgeMs: number;
@@ -80,7 +80,7 @@ function withLink(
   };
 }
 
-/** Whoever the directory refuses stays refused: a link gives nothing to a deactivated account. */
+/** A person whom the directory refuses stays refused, so a link gives nothing to a deactivated account. */
 export function linkedPeople<D extends CachingPeople>(directory: D, overlay: Overlay): D {
   const addLink = (person: Person | Refusal): Person | Refusal =>
     isRefusal(person) ? person : withLink(person, overlay, { ms: overlay.clock.now(), groups: overlay.groups() });

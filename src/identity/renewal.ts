@@ -9,7 +9,7 @@ export interface RenewalSettings {
   readonly renewGroupsForMs: number;
 }
 
-/** Why the bot itself gives a refresh token up, or null. `settings` is null while renewal is switched off. */
+/** Returns why the bot itself discards a refresh token, or null. `settings` is null while renewal is switched off. */
 export function reasonToStop(link: Link, settings: RenewalSettings | null, now: number): string | null {
   if (settings === null) return "Renewal was switched off.";
   if (link.issuer !== settings.issuer) return "The identity provider was changed.";

@@ -11,7 +11,7 @@ import { formatNewLinkHint, formatSignInResultHint } from "./sign-in-hints.ts";
 const signInTimeoutMs = 10 * minuteMs;
 
 export type SignInEvent =
-  /** A browser took the link up; the same browser may come back to it while it is at Slack. */
+  /** A browser has opened the link. The same browser may return to it while it is at Slack. */
   | { readonly kind: "opened"; readonly browserHash: string; readonly secrets: SignInSecrets }
   /** The browser is back from a provider. Only the caller that stores this step may use that visit's secrets. */
   | { readonly kind: "came-back" }
@@ -109,7 +109,7 @@ const ownSignInHints = {
   "hand-over": "To see your own grants, type in Slack: `/ops grants me`",
 } as const satisfies Record<SignInPurpose["kind"], string>;
 
-/** The Slack account that was proven in the browser must be the one that the command was typed with. */
+/** The Slack account that was proven in the browser must be the one that typed the command. */
 export function checkAccount(signIn: SignIn, slack: Authentication["slack"]): Refusal | null {
   if (slack === null)
     return refuse(
@@ -125,7 +125,7 @@ export function checkAccount(signIn: SignIn, slack: Authentication["slack"]): Re
   );
 }
 
-/** For what only a linked person may do: the subject that was proven must be exactly the one that the account is linked with. */
+/** For actions that need a linked person. The proven subject must be exactly the one that the account is linked with. */
 export function checkSubject(signIn: SignIn, link: AccountLink | null, proven: Authentication): Refusal | null {
   const { userId } = signIn.account;
   if (link === null)

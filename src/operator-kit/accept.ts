@@ -6,7 +6,7 @@ import { noStart, type StoredResource } from "./resource-store.ts";
 /** The history only reports outcomes to the bot. The generation is what keeps an old command from running again. */
 const maxCommands = 50;
 
-/** null for a command that was seen before. */
+/** Returns null for a command that was seen before. */
 export function afterCommand(stored: StoredResource, command: Command, now: number): StoredResource | null {
   const { key } = command;
   if (stored.generation === key || stored.commands.some((one) => one.key === key)) return null;

@@ -51,7 +51,7 @@ async function start(serving: Serving, seen: StoredResource): Promise<void> {
   );
   const after = await changeRun(serving, held, (stored) => {
     if (got.kind === "started") return { ...stored, doubt: "", start: { ...stored.start, handle: got.handle } };
-    // A refused retry says nothing about the attempt before it.
+    // A refused retry does not show whether the attempt before it started.
     if (got.kind !== "refused" || isRepeat) return { ...stored, doubt: shortText(got.says) };
     return withRun(stored, { runtime: "failed", says: `It did not start: ${shortText(got.says)}` });
   });

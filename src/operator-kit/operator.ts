@@ -31,7 +31,7 @@ export interface Refused {
   readonly says: string;
 }
 
-/** No answer, or one that makes no sense. `says` is what was seen. */
+/** No answer, or an unusable one. `says` describes what was seen. */
 export interface Unknown {
   readonly kind: "unknown";
   readonly says: string;
@@ -49,7 +49,7 @@ export interface Observed {
   readonly metadata?: Readonly<Record<string, string>>;
 }
 
-/** No `says` and no metadata holds a credential. A function that throws counts as `unknown`. */
+/** `says` and metadata must never hold a credential. A function that throws counts as `unknown`. */
 export interface Operator {
   /** What a resource's manifest names as `resource.type`. */
   readonly type: string;

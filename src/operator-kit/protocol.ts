@@ -45,7 +45,7 @@ export type Command = Envelope &
     readonly key: string;
     /** The generation that approvers saw. On any other, the command is refused. */
     readonly after: string;
-    /** In ms. An operator that was down for long must not act on what was approved back then. */
+    /** In ms. An operator that was down for a long time must not act on an old approval. */
     readonly expiresAt: number;
     /** Only for `apply`. */
     readonly resource?: Declared;

@@ -31,7 +31,7 @@ const pollEveryMs = 10_000;
 const reconnectMs = 1_000;
 const limits = { maxMessages: 10_000, duplicateWindowMs: 120_000 };
 
-/** Rejects where the broker can't be used at the start. Later it waits for it. */
+/** Rejects if the broker can't be used at the start. After that it waits for the broker to return. */
 export async function serveOn(on: ServedOn): Promise<Served> {
   checkNames(on);
   const { name, broker, clock, log } = on;
@@ -53,7 +53,7 @@ export async function serveOn(on: ServedOn): Promise<Served> {
     const read = commandIn(text);
     const type = read?.operator === name ? types.get(read.type) : undefined;
     if (read === null || type === undefined) return log.warn("a command was not understood", { operator: name });
-    // Recorded before it is acknowledged: a process that dies here gets it again.
+    // Record it before acknowledging, so that it is redelivered if the process dies here.
     const kept = await type.shelf.change(read, (before) => afterCommand(before, read, clock.now()));
     if (kept !== null) void type.move(kept);
   }

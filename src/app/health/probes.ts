@@ -21,7 +21,7 @@ export interface ProbeSources {
   readonly isConnected: () => boolean;
   /** Why Slack rejects the bot's calls, as text for people; null if it accepts them. */
   readonly tokenRefusal: () => Promise<string | null>;
-  /** Null if this replica can't tell: in Socket Mode, or where another replica may have received Slack's requests. */
+  /** Null if this replica can't know: in Socket Mode, or if another replica may have received Slack's requests. */
   readonly traffic: () => Traffic | null;
   /** Why changes are refused at the moment. These are the same refusals that users get. */
   readonly refusing: ChangeBlockers;

@@ -3,7 +3,7 @@
 export interface Family {
   readonly kind: "counter" | "gauge" | "histogram";
   readonly help: string;
-  /** Label → the values it can have, in words: each is bounded by the code or by the configuration. */
+  /** Label → a description of its values. The code or the configuration bounds each set. */
   readonly labels?: Readonly<Record<string, string>>;
   /** Upper bounds, in the metric's unit. */
   readonly buckets?: readonly number[];

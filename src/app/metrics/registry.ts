@@ -48,7 +48,7 @@ export function makeMetrics(): Metrics {
     set: (name, value, labels = {}) => gauges.get(name)?.set(labels, value),
     forget: (name) => {
       gauges.get(name)?.reset();
-      // Without labels a reset says 0, which may mean that all is well.
+      // Without labels, a reset reports 0, which could be read as healthy.
       if (!("labels" in families[name])) gauges.get(name)?.remove();
     },
     observe: (name, seconds, labels) =>
@@ -71,7 +71,7 @@ let measured: Registry | null = null;
 function processRegistry(): Registry {
   if (measured !== null) return measured;
   measured = new Registry();
-  // A sample of the loop's lag each 20 ms: finer ones cost more than they tell.
+  // Sample the event loop's lag every 20 ms. A finer resolution costs more than it is worth.
   collectDefaultMetrics({ register: measured, labels: ofTheProcess, eventLoopMonitoringPrecision: 20 });
   return measured;
 }

@@ -12,7 +12,7 @@ export interface Heartbeat {
   stop(): void;
 }
 
-/** Beats whenever the loop of the thread that calls this gets to its timers. Keeps no process alive. */
+/** Beats whenever the calling thread's event loop runs its timers. It does not keep the process alive. */
 export function startHeartbeat(): Heartbeat {
   const memory = new SharedArrayBuffer(8);
   const word = new BigInt64Array(memory);

@@ -5,7 +5,7 @@ import type { Log } from "../../core/ports/log.ts";
 import { startHeartbeat } from "./heartbeat.ts";
 import type { FromListener, ListenerOptions, ToListener } from "./messages.ts";
 
-/** By path; the query is what stood after the `?`. What throws is answered with 500 and logged. */
+/** Handlers by path. The query is the text after the `?`. A thrown error is logged and answered with 500. */
 export type Answers = Readonly<Record<string, (query: URLSearchParams) => Promise<WebResponse> | WebResponse>>;
 
 export interface OperationsListener {
@@ -20,7 +20,7 @@ export interface ListenFor {
   readonly port: number;
   readonly answers: Answers;
   readonly log: Log;
-  /** Where Node keeps compiled modules; of the environment the thread gets nothing else. */
+  /** Where Node keeps compiled modules. The thread gets nothing else from the environment. */
   readonly compileCache?: string | undefined;
   /** Default: ten seconds, longer than any pause of a collector or of a busy machine. */
   readonly hungAfterMs?: number;

@@ -43,7 +43,7 @@ export interface Stopped {
   readonly runbook: string;
 }
 
-/** Each cause for which changes are refused now. */
+/** Lists each reason why changes are refused now. */
 export function stoppedBy(parts: readonly ComponentHealth[]): readonly Stopped[] {
   return parts
     .filter((part) => part.stops)

@@ -5,11 +5,11 @@ import { type ControlStatus, controlPath, fitsSocket, type Proving, type Prunabl
 
 export interface RunningBot {
   readonly status: ControlStatus;
-  /** The log as JSON Lines, in pieces as they come; throws when the bot ends before the log does. */
+  /** Streams the log as JSON Lines. Throws if the bot stops before the log ends. */
   auditLog(): AsyncIterable<Uint8Array>;
   /** The newest checkpoint, signed now if there is something new; null while nothing can be signed. */
   proving(): Promise<Proving | null>;
-  /** What the next pruning would take; nothing is changed by asking. */
+  /** Returns what the next pruning would delete. Changes nothing. */
   prunable(): Promise<Prunable>;
   /** Makes it apply the accept files in its data directory now. */
   takeAcceptances(): Promise<void>;
@@ -18,7 +18,7 @@ export interface RunningBot {
 /** A bot that does not answer a question within this is taken for stuck. */
 const deadlineMs = 10_000;
 
-/** The bot that runs on this data directory, or null when none does. Throws when it may not be asked or does not answer. */
+/** Returns the bot that runs on this data directory, or null. Throws if access is denied or it does not answer. */
 export async function findBot(dataDirectory: string): Promise<RunningBot | null> {
   const path = controlPath(dataDirectory);
   if (!fitsSocket(path)) return null;

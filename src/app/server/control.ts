@@ -45,7 +45,7 @@ export interface ControlSource {
   readonly status: () => Promise<ControlStatus>;
   /** The log's lines in order, without newlines. */
   readonly auditLines: () => AsyncIterable<string>;
-  /** Signs what is new first; null while nothing can be signed. */
+  /** Signs new records first. Returns null while nothing can be signed. */
   readonly proving: () => Promise<Proving | null>;
   readonly prunable: () => Promise<Prunable>;
   /** Applies the accept files in the data directory. The call itself accepts nothing. */
@@ -72,8 +72,8 @@ export function fitsSocket(path: string): boolean {
 }
 
 /**
- * Listens with mode 0600, so that only the bot's own user asks. The socket of a dead process is replaced; throws when a
- * living one answers there, or when the path is longer than sockets allow.
+ * Listens with mode 0600, so that only the bot's own user can connect. A dead process's socket is replaced. Throws if a
+ * running process answers there, or the path is too long for a socket.
  */
 export async function listenForControl(of: {
   readonly path: string;

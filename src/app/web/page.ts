@@ -77,7 +77,7 @@ function actionHtml(action: NonNullable<Page["action"]>): string {
   return `<form method="post" action="${escaped(action.path)}">${fields.join("")}<button class="go">${label}</button></form>`;
 }
 
-/** For text and for quoted attributes alike. */
+/** Escapes both text and quoted attributes. */
 function escaped(text: string): string {
   return text
     .replaceAll("&", "&amp;")

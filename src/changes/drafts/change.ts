@@ -40,7 +40,10 @@ export function mergePatchWhile(live: Live, body: JsonObject, statusFields: read
   return { ...change, call, statusFields, before: normalizeForChange({ statusFields }, live.object) };
 }
 
-/** The same for the status subresource. The verb needs `get` and `patch` on it, and `patch` on the object for recovery. */
+/**
+ * Like `mergePatchWhile`, for the status subresource. The verb needs `get` and `patch` on it, and `patch` on the object
+ * for recovery.
+ */
 export function statusPatchOf(live: Live, status: JsonObject, unchanged: readonly string[] = []): ObjectChange {
   const change = mergePatchWhile(live, { status }, [...new Set([...Object.keys(status), ...unchanged])]);
   return { ...change, call: { ...change.call, path: pathOf(live.ref, "status") } };

@@ -3,7 +3,7 @@ import { at, numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject, ObjectRef } from "../../core/kube/kube.ts";
 import type { Draft } from "../../core/records/plan.ts";
 
-/** The goals, and what the approvers must know when the change alone does not replace all pods. */
+/** Returns the goals, and notes for approvers if the change alone does not replace all pods. */
 export function rolloutOf(object: KubeObject, ref: ObjectRef): Pick<Draft, "goals" | "notes"> {
   const why = rolloutBlocker(object);
   if (why === null) return { goals: [{ kind: "rollout", object: ref }], notes: stuckNotes(object) };

@@ -10,7 +10,7 @@ export const maxListedObjects = 20;
 
 const namesShown = 5;
 
-/** What is deleted comes first, then what changes. */
+/** Deletions come first, then other changes. */
 export function groupedParts(objects: readonly PreviewedChange[]): readonly Piece[] {
   const lines = (["delete", "update", "create"] as const).flatMap((operation) => {
     const alike = Map.groupBy(

@@ -1,4 +1,4 @@
-// Renders what stands beside a waiting request wherever it is shown: the button to vote, who was called, and Remind.
+// Renders the controls of a waiting request wherever it is shown: the vote button, who was called, and Remind.
 
 import type { Button, Text } from "../../core/messages/message.ts";
 import type { Called, Request } from "../../core/records/request.ts";

@@ -1,4 +1,4 @@
-// Tells whether a plan's few lines say all that its diff would.
+// Checks whether a plan's short summary shows everything that its diff would.
 import type { Json } from "../../core/json/json.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";

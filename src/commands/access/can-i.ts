@@ -23,7 +23,7 @@ interface Facts {
   readonly lines: readonly string[];
   readonly opens: string | null;
   readonly eligible: ApprovalStatus["eligible"];
-  /** Where only some kinds in the place are refused: the decision about the most common one. */
+  /** If only some kinds in the place are refused, returns the decision for the most common kind. */
   readonly ofCommonKind: Decision | null;
 }
 
@@ -103,7 +103,7 @@ export const canI = defineRead({
           ]
         : byKindParts(verb, target, { all: decision, common: ofCommonKind })),
       ...(opens === null ? [] : [{ kind: "text", icon: "wait", text: [opens] } as const]),
-      // Of the other decisions, the first line says what the answer has said.
+      // The first line of the other decisions repeats the answer.
       ...(decision.kind === "approvals" ? [{ kind: "text", text: lines.slice(0, 1) } as const] : []),
       ...eligibleParts(eligible),
       ...folded("Rule by rule", lines.length > 1 ? [{ kind: "code", text: lines.slice(1).join("\n") }] : []),
@@ -120,7 +120,10 @@ export const canI = defineRead({
   },
 });
 
-/** Without an environment, `promote` takes only a Rollout. Of any other workload, people mean its promotion. */
+/**
+ * Without an environment, `promote` takes only a Rollout. For any other workload, people mean a promotion between
+ * environments.
+ */
 function isPromotion({ verb, target, to }: { verb: string; target: Target; to: string | undefined }): boolean {
   const isOfWorkload = target.kind === "object" && target.object.kind.group === "apps";
   return verb.toLowerCase() === "promote" && (to !== undefined || isOfWorkload);

@@ -138,7 +138,7 @@ function nothingToDo(cluster: string, count: number, laterCount: number): Refusa
 
 const rolling: ReadonlySet<string> = new Set(["Deployment", "StatefulSet", "DaemonSet"]);
 
-/** Judged by what will be stored: a manifest may pause a rollout. */
+/** Uses the object as it will be stored, because a manifest may pause a rollout. */
 function goalOf({ ref, live, after }: PreparedDocument): Pick<Draft, "goals" | "notes"> {
   if (after !== null && isSpark(ref.kind)) return appliedGoal(ref, live, after);
   if (after === null || ref.kind.group !== "apps" || !rolling.has(ref.kind.kind))

@@ -28,7 +28,7 @@ interface Facts extends PodsOnNode {
   readonly budgets: readonly KubeObject[];
 }
 
-/** Pods may take as long as they ask for, and a little more. */
+/** Allow the pods their own grace period, and a little more. */
 const goneWithinMs = 10 * minuteMs;
 
 export const drain = defineChange({
@@ -40,7 +40,7 @@ export const drain = defineChange({
   access: [
     { group: "", resource: "nodes", verbs: ["patch"], in: "cluster" },
     { group: "", resource: "pods", subresource: "eviction", verbs: ["create"] },
-    // Each pod is looked at right before its eviction.
+    // Each pod is read again right before its eviction.
     { group: "", resource: "pods", verbs: ["get"] },
   ],
   summary: "Cordon a node and evict its pods",
@@ -74,7 +74,7 @@ export const drain = defineChange({
       fates.filter((one): one is PodToEvict => one.fate.kind === "evicted"),
       budgets,
     );
-    // Pods come and go on a busy node: what was approved are the evictions of these, and they stay the same.
+    // Pods come and go on a busy node. The approval covers the evictions of these pods, and that list stays fixed.
     const known = approved === undefined ? null : objectChanges(approved).filter(({ call }) => isEviction(call));
     const lacking =
       known === null

@@ -81,7 +81,7 @@ export const whoCan = defineRead({
   },
 });
 
-/** Whole clusters first: who may do it everywhere may do it here. */
+/** Cluster-wide holders come first, because their right covers this place too. */
 const byPlace = (a: Holder, b: Holder): number => (a.namespace ?? "").localeCompare(b.namespace ?? "");
 
 function rowOf({ kind, name, namespace, binding, role }: Holder): readonly string[] {
@@ -89,7 +89,7 @@ function rowOf({ kind, name, namespace, binding, role }: Holder): readonly strin
   return [`${kind} ${name}`, namespace ?? "whole cluster", by];
 }
 
-/** What follows the kind is a subresource where the kind has one of that name. */
+/** The word after the kind is a subresource if the kind has one of that name. */
 function accessTo(
   { group, resource, subresources }: Kind,
   part: string | undefined,

@@ -43,7 +43,7 @@ const slicesByService = memoizeWeak((world: World) =>
 const slicesOf = (world: World, service: KubeObject): readonly KubeObject[] =>
   slicesByService(world).get(`${nameOf(service).namespace}/${nameOf(service).name}`) ?? [];
 
-/** When the cluster last took an endpoint in or out, as the managed fields of its EndpointSlices tell. */
+/** Returns when the cluster last added or removed an endpoint, from the managed fields of its EndpointSlices. */
 export function endpointsChangedAt(world: World, service: KubeObject): number | null {
   const writes = slicesOf(world, service).flatMap((slice) => listAt(slice, "metadata", "managedFields"));
   const times = writes.flatMap((one) => momentAt(one, "time") ?? []);

@@ -3,7 +3,7 @@ import { redact } from "../../core/secrets/secrets.ts";
 
 /** Redacts before it cuts, because half a secret matches no pattern. */
 export function brief(text: string, maxLength: number): string {
-  // To look for secrets in a whole log on one line would take long.
+  // Searching a whole one-line log for secrets would be slow.
   const clean = redact(text.slice(0, 20 * maxLength));
   return clean.length > maxLength ? `${clean.slice(0, maxLength - 1).toWellFormed()}…` : clean;
 }

@@ -23,14 +23,14 @@ export const layers = [
 export type Layer = (typeof layers)[number];
 
 export interface Cause {
-  /** Stable: scripts and runbooks name it. */
+  /** Never changes, because scripts and runbooks refer to it. */
   readonly slug: string;
   readonly layer: Layer;
   /** Nothing fails because of it yet. It is shown in a small line, and below weight 50 only with --why. */
   readonly isRisk?: true;
   /** It is reported only about a workload that no other finding reaches. */
   readonly isFallback?: true;
-  /** It stays when what caused it is fixed, so its sentence and steps are shown with that cause. */
+  /** It remains after its own cause is fixed, so its sentence and steps are shown with that cause. */
   readonly outlastsCause?: true;
   /** The layers that can cause it, if not every earlier one can: no crash makes a certificate expire. */
   readonly comesFrom?: readonly Layer[];

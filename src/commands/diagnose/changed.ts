@@ -14,7 +14,7 @@ export function recentChangeEvidence(object: KubeObject, since: number | null): 
     .filter((one) => textAt(one, "subresource") === "")
     .map((one) => ({ at: momentAt(one, "time") ?? 0, by: textAt(one, "manager") }));
   const last = changes.toSorted((a, b) => b.at - a.at || (a.by < b.by ? -1 : 1))[0];
-  // Whoever creates an object is its first manager. The two times are whole seconds, and may differ by one.
+  // An object's creator is its first manager. The two times are whole seconds, and may differ by one.
   if (last === undefined || last.at <= (momentAt(object, "metadata", "creationTimestamp") ?? 0) + 1_000) return [];
   const before = minutesBefore(last.at, since);
   return before === null ? [] : [{ says: `${last.by} changed it ${before}.`, weight: 10 }];

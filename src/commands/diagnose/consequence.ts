@@ -1,14 +1,14 @@
-// Adds to a root cause in one object what it does to others, on the way to the target of the diagnosis.
+// Adds to a root cause its effects on other objects, along the path to the target of the diagnosis.
 import { type Cause, layers } from "./cause.ts";
 import type { Finding } from "./finding.ts";
 import { keyOf } from "./named.ts";
 import { type Ranked, resultPreface, seenFailing } from "./rank.ts";
 import type { World } from "./world.ts";
 
-/** These fail whenever the workload behind them does, which is no news. */
+/** These kinds fail whenever the workload behind them does, so that is not worth reporting. */
 const entrances = ["Service", "Ingress"];
 
-/** A sentence about pods does not say whose they are. */
+/** A sentence about pods does not name their workload. */
 const workloads = ["Deployment", "StatefulSet", "DaemonSet", "Rollout", "Job", "CronJob", "Pod"];
 
 /** Slack shows three lines of evidence. */

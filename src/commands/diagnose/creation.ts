@@ -73,7 +73,8 @@ function refusalOf(world: World, controller: KubeObject): Pick<Uncreated, "said"
   const told = world
     .events(nameOf(controller))
     .filter((event) => textAt(event, "reason") === "FailedCreate" && world.at - lastSeen(event) < retryMs)
-    // A CronJob that has started a Job since is past it, and one that finds its Job already there has started it.
+    // The problem is over if the CronJob has started a Job since. A CronJob that finds its Job already there has
+    // started it.
     .filter(
       (event) =>
         lastSeen(event) > scheduled && !/^Error creating job: .* already exists/.test(textAt(event, "message")),
@@ -84,7 +85,7 @@ function refusalOf(world: World, controller: KubeObject): Pick<Uncreated, "said"
   return last === undefined ? null : { said: bare(textAt(last, "message")), since };
 }
 
-/** Without what the controller puts before it: “Error creating: ”, “create Pod web-0 in StatefulSet web failed error: ”. */
+/** Strips the controller's prefix: “Error creating: ”, “create Pod web-0 in StatefulSet web failed error: ”. */
 const bare = (message: string): string =>
   message.replace(
     /^(?:Error creating(?: job)?: |create (?:Claim \S+ for )?Pod \S+ in StatefulSet \S+ failed error: )/i,

@@ -1,4 +1,4 @@
-// Tells custom resources from Kubernetes' own kinds, and whether their status says anything.
+// Distinguishes custom resources from built-in kinds, and checks whether their status is informative.
 
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
@@ -21,6 +21,6 @@ export const isArgoRollout = (object: KubeObject): boolean =>
 export const reportsOwnState = (object: KubeObject): boolean =>
   isCustomApi(textAt(object, "apiVersion")) && !textAt(object, "apiVersion").startsWith(`${sparkGroup}/`);
 
-/** Without a sign either way, “looks well” would be a guess. */
+/** Without evidence either way, “looks well” would be a guess. */
 export const isJudgeable = (object: KubeObject, now: number): boolean =>
   isWorking(object) || isDeletionHeld(object, now) || failuresOf(object).length > 0 || isRoute(object);

@@ -25,7 +25,7 @@ export interface Facts {
   readonly changes?: readonly UsedChange[];
   /** What could not be read, each as a short sentence. */
   readonly unread: readonly string[];
-  /** Those of `unread` that tell where the gathering stopped by design, and not by a failure. */
+  /** The entries of `unread` that mark where the gathering stopped by design, and not by a failure. */
   readonly stopped?: readonly string[];
   /** The lists that were read to their end, by `listKey`. Only these show that something does not exist. */
   readonly listed?: readonly string[];
@@ -48,7 +48,7 @@ export interface Neighbour {
   readonly isWell: boolean;
 }
 
-/** The last lines of a container, of its run before the last restart where it has one. */
+/** The last lines of a container's log, from its previous run if it has restarted. */
 export interface LogEnd {
   readonly pod: Named;
   readonly container: string;

@@ -5,7 +5,7 @@ import type { Named } from "./named.ts";
 export interface Evidence {
   /** A whole sentence. */
   readonly says: string;
-  /** How much it speaks for the cause: 100 proves it, under 50 it is a hint. */
+  /** How strongly it supports the cause: 100 proves it, and under 50 is a hint. */
   readonly weight: number;
   /** The finding's own sentence already says this. */
   readonly isSaid?: true;
@@ -40,7 +40,7 @@ export interface Finding {
   /** The directly affected objects, such as the pods that can't start. Their dependents are affected too. */
   readonly harmed: readonly Named[];
   readonly next: readonly Next[];
-  /** What findings about several workloads have in common where that is no object, such as a registry that is down. */
+  /** What findings about several workloads have in common, if that is not an object, such as a registry that is down. */
   readonly origin?: string;
   /** Routine work, such as the replacement of a node, looks the same for some minutes. */
   readonly mayBeRoutine?: true;

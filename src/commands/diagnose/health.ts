@@ -36,11 +36,11 @@ export const podOf = (workload: KubeObject, { pod }: Symptom): Named => ({
   name: pod,
 });
 
-/** What findings do to one workload. */
+/** The effect of findings on one workload. */
 export interface Harm {
   readonly workload: Named;
   readonly health: Health;
-  /** Those of the harmed pods, without the past ones that are only noted. */
+  /** The symptoms of the harmed pods, without past ones that are only noted. */
   readonly symptoms: readonly Symptom[];
 }
 
@@ -58,6 +58,6 @@ export function harmsOf(world: World, findings: readonly Pick<Finding, "harmed">
   });
 }
 
-/** All that they harm is ready, and overdue to fail again. */
+/** All harmed pods are ready, and have run past the time of their next expected failure. */
 export const isRecovering = (harms: readonly Harm[]): boolean =>
   harms.some(({ symptoms }) => symptoms.length > 0) && harms.every(({ health }) => health.state === "recovering");

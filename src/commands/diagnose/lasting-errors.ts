@@ -1,4 +1,4 @@
-// Tells the errors that the same program and settings would meet again from those that may pass by themselves.
+// Distinguishes errors that would repeat with the same program and settings from those that may be transient.
 import type { Next } from "./finding.ts";
 
 const lasting = [

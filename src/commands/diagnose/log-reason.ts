@@ -1,4 +1,4 @@
-// Says in one short, redacted sentence why a program exited, by its log.
+// Extracts from a program's log one short, redacted sentence about why it exited.
 
 import { redact } from "../../core/secrets/secrets.ts";
 import { findLogError } from "../../core/text/log-error.ts";
@@ -15,7 +15,7 @@ const maxReasonLength = 240;
 const redactedLength = 12_000;
 const maxWrappers = 10;
 
-/** What stands before the cause, and adds nothing to it. */
+/** Matches the prefixes before the cause that add no information. */
 const wrapper = new RegExp(
   `^(?:${[
     /: |Caused by: |\[cause\]: |---> |Uncaught |Unhandled exception\. |Exception in thread "[^"]{0,100}" /,
@@ -42,7 +42,7 @@ export function lastLineOf(log: string): string {
   return shortened(readLogLine(last).text || last);
 }
 
-/** Redacts first: what is dropped may be what marks a secret as one. */
+/** Redacts first, because the dropped part may be what identifies a secret. */
 function shortened(line: string): string {
   let text = redact(line.replaceAll(/\s+/g, " ").trim().slice(0, redactedLength));
   for (let count = 0; count < maxWrappers; count += 1) text = text.replace(wrapper, "");

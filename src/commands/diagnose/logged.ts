@@ -28,7 +28,7 @@ const lookupErrors = [
 /** Error messages of failed DNS lookups. */
 export const unresolved = new RegExp(lookupErrors.map(({ source }) => source).join("|"), "i");
 
-/** The lines that tell of a failed lookup. A program may write its last words to the termination message only. */
+/** Returns the lines about failed DNS lookups. A program may write its last output only to the termination message. */
 export const failedLookupsOf = (world: World, pod: KubeObject): readonly string[] =>
   [
     ...containersOf(pod).flatMap(({ end, isReady }) => (end === null || isReady ? [] : end.message.split(/\r?\n/))),

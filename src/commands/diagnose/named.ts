@@ -23,7 +23,7 @@ export const nameOf = memoizeWeak(
 export const keyOf = ({ kind, namespace, name }: Named): string =>
   `${kind} ${namespace === "" ? name : `${namespace}/${name}`}`;
 
-/** Tells apart objects that had the same name one after the other, too. */
+/** Also distinguishes objects that had the same name one after the other. */
 export const identityOf = memoizeWeak(
   (object: KubeObject): string => `${keyOf(nameOf(object))} ${textAt(object, "metadata", "uid")}`,
 );

@@ -33,7 +33,7 @@ export function isOverAndDone(world: World, pod: KubeObject): boolean {
   return endedAt !== null && (isLongOver(world, above ?? pod, endedAt) || isRetried(world, pod, endedAt));
 }
 
-/** A new try that has run this much longer than the failed one has got past what ended that. */
+/** A retry that has run this much longer than the failed run has passed the point of failure. */
 const pastMs = 2 * minuteMs;
 
 /** True for a failed pod of a Job whose next try runs, and has already lasted longer. */

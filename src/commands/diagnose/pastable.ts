@@ -3,7 +3,7 @@
 import type { Next } from "./finding.ts";
 
 const isCommand = /^(?:kubectl|helm) /;
-/** One call of the program: outside of single quotes, nothing that a shell reads as more than text. */
+/** Matches one call of the program, with no shell syntax outside single quotes. */
 const oneCall = /^(?:kubectl|helm) (?:[\w .,/:=@%+#-]|'[^']*')+$/;
 
 /** True if pasting the text runs the command that it shows and nothing else. */

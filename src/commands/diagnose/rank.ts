@@ -13,7 +13,7 @@ export interface Ranked extends Finding {
   /** Findings that would not be there without this one. */
   readonly explains: readonly Finding[];
   readonly isRisk: boolean;
-  /** What people see failing: the workload that is harmed, else the object itself. */
+  /** The object that people see failing: the harmed workload, or else the object itself. */
   readonly on: Named;
 }
 
@@ -24,8 +24,8 @@ export const hintBelow = 50;
 const slackMs = 2 * minuteMs;
 
 /**
- * Roots first, each with what it explains; what is explained stands under them only. Sorted by weight, then by how much they explain,
- * then by name, so that the order of the facts never matters.
+ * Returns the root causes, each with the findings that it explains nested under it. Sorted by weight, then by how much
+ * they explain, then by name, so that the order of the facts never matters.
  */
 export function ranked(world: World, found: readonly (readonly [Cause, Finding])[]): readonly Ranked[] {
   const spread: readonly Spread[] = found.map(([cause, finding]) => ({
@@ -94,7 +94,7 @@ const comesBefore = (one: Spread, other: Spread): boolean =>
   one.cause.isRisk !== true &&
   other.cause.isRisk !== true &&
   (other.cause.comesFrom?.includes(one.cause.layer) ?? true) &&
-  // A hint never hides what is better proven.
+  // A hint never hides a better proven finding.
   (one.weight >= hintBelow || other.weight < hintBelow) &&
   (one.finding.since === null || other.finding.since === null || one.finding.since <= other.finding.since + slackMs);
 

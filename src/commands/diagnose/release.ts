@@ -29,7 +29,7 @@ export interface Release {
   readonly evidence: readonly Evidence[];
 }
 
-/** Picks what a cause depends on from a pod template. A release that left it as it was is not to blame. */
+/** Picks the parts of a pod template that a cause depends on. A release that left them unchanged is not to blame. */
 export type DependsOn = (template: JsonObject) => Json;
 
 /** A problem that began within this time after a release may be caused by it. */
@@ -102,8 +102,8 @@ const firstNumberOf = (set: KubeObject | undefined): number =>
   Number(annotationOf(set, "revision-history").split(",")[0] || revisionOf(set));
 
 /**
- * A template that is deployed again gets its old ReplicaSet back, so only its pods tell when. They may also just replace
- * earlier ones, unless the rollout is still under way or the template was written shortly before.
+ * A template that is deployed again reuses its old ReplicaSet, so only its pods show when. They may just be
+ * replacements, unless the rollout is still running or the template was written shortly before.
  */
 function redeployedAt(world: World, workload: KubeObject, set: KubeObject, isUnderWay: boolean): number | null {
   const own = world.pods(workload).filter((pod) => world.controller(pod) === set && isWanted(pod));

@@ -26,8 +26,8 @@ export function parseSchedulerMessage(message: string): SchedulerMessage {
 }
 
 /**
- * In the order of the scheduler's filters. The first that fails excludes a node, so a later one was closer to accepting
- * the pod.
+ * Listed in the order of the scheduler's filters. The first filter that fails excludes a node, so a later one was
+ * closer to accepting the pod.
  */
 const obstacles = {
   cordon: /were unschedulable/,

@@ -12,7 +12,7 @@ import type { World } from "./world.ts";
 
 const required = "requiredDuringSchedulingIgnoredDuringExecution";
 
-/** Words to follow the obstacle's sentence; "" where the facts don't tell. */
+/** Returns text to follow the obstacle's sentence, or "" if the facts have no detail. */
 export function detailOf(world: World, pod: KubeObject, { obstacle, exclusion }: Unscheduled): string {
   switch (obstacle) {
     case "selector":
@@ -70,7 +70,7 @@ function unmetLabels(world: World, pod: KubeObject): string {
   const unmet = asked.find(
     (one) => !nodes.some((node) => selectorMatches({ matchExpressions: [one] }, labelsOf(node))),
   );
-  // Without all nodes, nothing can be said of what none has.
+  // Without all nodes, the bot can't claim that none has the label.
   if (unmet === undefined || nodes.length === 0 || nodes.some((node) => selectsNode(pod, node)))
     return `it asks for ${nodeRequirementsText(pod.spec)}`;
   const values = nodes.map((node) => textAt(labelsOf(node), textAt(unmet, "key"))).filter((value) => value !== "");
@@ -159,7 +159,7 @@ export const pinnedNodeOf = (pod: KubeObject): string =>
 const amountOf = (resource: string, text: string): number =>
   resource === "cpu" ? cpuMillicores(text || "0") : (quantity(text) ?? 0);
 
-/** What the scheduler reserves for the pod. `says` is "" if it requests nothing. */
+/** Returns what the scheduler reserves for the pod. `says` is "" if it requests nothing. */
 function requestIn(pod: KubeObject, resource: string): { readonly amount: number; readonly says: string } {
   const asking = containersOf(pod)
     .map((one) => ({ one, text: textAt(one.spec, "resources", "requests", resource) }))

@@ -9,7 +9,7 @@ import type { Finding } from "./finding.ts";
 import { keyOf, nameOf } from "./named.ts";
 import type { World } from "./world.ts";
 
-/** More names than these nobody reads at night. */
+/** A longer list of names is not read. */
 const maxNames = 3;
 
 export function unaffected(

@@ -18,7 +18,7 @@ import type { World } from "./world.ts";
 export interface Unscheduled {
   readonly key: string;
   readonly since: number | null;
-  /** The scheduler's own sentence, without what it says of preemption. */
+  /** The scheduler's message, without the part about preemption. */
   readonly said: string;
   readonly obstacle: Obstacle;
   readonly exclusion: Exclusion;

@@ -1,5 +1,5 @@
-// Puts a cause under the one that it follows from across objects: a caller under its callee, a route under its Gateway.
-// The layers of `rank.ts` can't, because both ends may fail in the same layer.
+// Nests a cause under the one that it follows from in another object: a caller under its callee, a route under its Gateway.
+// The layers of `rank.ts` can't do that, because both may fail in the same layer.
 import { minuteMs } from "../../core/time/duration.ts";
 import { hasReadyEndpoint, podsBehind } from "./backends.ts";
 import { reliedOnBy } from "./custom/references.ts";
@@ -12,7 +12,7 @@ import { isReady } from "./release.ts";
 import { isAbout } from "./target.ts";
 import type { World } from "./world.ts";
 
-/** What a program does when something that it needs is away. */
+/** The symptoms of a program whose dependency is down. */
 const symptoms: ReadonlySet<string> = new Set([
   "readiness-probe-fails",
   "readiness-flaps",
@@ -31,7 +31,7 @@ const cutsOff = /^(?:service-(?:port|protocol)-.*|network-policy-blocks)$/;
 /** A caller may notice before the callee's own state shows it. */
 const slackMs = 5 * minuteMs;
 
-/** What the target calls is down, and nothing shows that the target suffers from it. */
+/** The weight if a callee is down, but nothing shows that the target suffers from it. */
 const besideWeight = 55;
 
 export function withUpstream(world: World, roots: readonly Ranked[]): readonly Ranked[] {
@@ -54,14 +54,14 @@ export function withUpstream(world: World, roots: readonly Ranked[]): readonly R
   for (const effect of causes) {
     const follows = (cause: Ranked): boolean =>
       reliesOn(world, effect, cause) || (broken.get(cause) ?? []).some((call) => isEffect(effect, cause, call));
-    // Of two that need each other, the first in rank stays on top.
+    // If two causes depend on each other, the higher ranked one stays on top.
     const cause = causes.find((one) => topOf(one) !== effect && follows(one));
     if (cause !== undefined) above.set(effect, cause);
   }
   const below = Map.groupBy(above.keys(), topOf);
   // A cause takes the place of its highest effect.
   const tops = [...new Set(roots.map(topOf))];
-  // An operator or an app mostly repeats that something of its own fails. It may also have its own reason, so it stays.
+  // An operator or an app mostly repeats that one of its objects fails. It may also have its own reason, so it stays.
   const isEcho = (one: Ranked): boolean =>
     one.cause === "custom-resource-not-ready" &&
     causes.some(
@@ -109,7 +109,8 @@ function reliesOn(world: World, effect: Ranked, cause: Ranked): boolean {
   const object = world.get(effect.object);
   if (object === undefined || !reportsOwnState(object)) return false;
   const owner = world.controller(object);
-  // What an operator made for an object tells no more than the object, such as the requests of a Certificate.
+  // Objects that an operator created for another, such as a Certificate's requests, add nothing to that object's
+  // finding.
   return [...reliedOnBy(object), ...(owner === undefined ? [] : [nameOf(owner)])].some(
     (one) => keyOf(one) === keyOf(cause.object),
   );

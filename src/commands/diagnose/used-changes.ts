@@ -31,7 +31,7 @@ export function withChanges<F extends Omit<Finding, "cause">>(
     .map((one): Write => ({ ...one, done: one.isDeletion ? "deleted" : "changed" }));
   const mayBeCause = ({ object, done, at }: Write): boolean =>
     (done === "deleted" || keyOf(object) !== keyOf(finding.object)) && minutesBefore(at, finding.since) !== null;
-  // A watch knows more, such as the request. The objects themselves tell also where nothing was watching.
+  // A watch knows more, such as the request. The objects' own metadata also covers times when nothing was watching.
   const all = [...watched, ...writesIn(world, finding.harmed)].filter(mayBeCause);
   const evidence = all
     .filter((one, index) => all.findIndex(({ object }) => keyOf(object) === keyOf(one.object)) === index)
@@ -47,7 +47,7 @@ export function withChanges<F extends Omit<Finding, "cause">>(
     : { ...finding, evidence: [first, ...evidence, ...others] };
 }
 
-/** What was made this soon after its workload was installed with it, and is no change. */
+/** An object created this soon after its workload was installed with it, and does not count as a change. */
 const installedWithinMs = 2 * minuteMs;
 
 /** The newest first. Only metadata is looked at. */

@@ -19,7 +19,7 @@ export function candidatesFor(world: World, claim: KubeObject): readonly KubeObj
 const classOf = (object: KubeObject): string => textAt(object, "spec", "storageClassName");
 const modeOf = (object: KubeObject): string => textAt(object, "spec", "volumeMode") || "Filesystem";
 
-/** Words to follow the volume's name; "" if it fits. */
+/** Returns text to follow the volume's name, or "" if the volume fits. */
 export function misfitOf(volume: KubeObject, claim: KubeObject): string {
   const holder = at(volume, "spec", "claimRef");
   const isOwn =

@@ -27,7 +27,7 @@ export interface World extends Pick<Facts, "at" | "target" | "helmReleases" | "s
   events(about: Named): readonly KubeObject[];
   /** The last lines of a container; "" where none were read. */
   log(pod: KubeObject, container: string): string;
-  /** Of a Secret, if it was read. */
+  /** Returns a Secret's certificate, if it was read. */
   certificate(secret: Named): Certificate | undefined;
   /** The object that controls it directly, if it was read. */
   controller(object: KubeObject): KubeObject | undefined;
@@ -35,8 +35,8 @@ export interface World extends Pick<Facts, "at" | "target" | "helmReleases" | "s
   workload(object: KubeObject): KubeObject;
   pods(workload: KubeObject): readonly KubeObject[];
   /**
-   * What directly depends on it: a pod's controller, the services that lead to a pod or workload, a service's ingresses and routes, the pods that
-   * wait for a Job, and who needs a ConfigMap, Secret or volume.
+   * Returns its direct dependents: a pod's controller, the services that lead to a pod or workload, a service's
+   * ingresses and routes, the pods that wait for a Job, and the users of a ConfigMap, Secret or volume.
    */
   dependents(named: Named): readonly Named[];
 }
@@ -127,7 +127,7 @@ function dependentsOf({
   }
   const waiting = all("Pod").filter((pod) => waitingInit(pod) !== undefined);
   for (const job of all("Job")) for (const pod of waiting) if (isAwaited(job, pod)) add(nameOf(job), nameOf(pod));
-  // Where no pod can be created, only the template tells which services wait for them.
+  // If no pod can be created, only the template shows which services wait for them.
   for (const one of ["Deployment", "StatefulSet", "DaemonSet"].flatMap(all)) addServices(one, templateLabels(one));
   for (const ingress of all("Ingress")) {
     const namespace = textAt(ingress, "metadata", "namespace");

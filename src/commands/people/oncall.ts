@@ -42,7 +42,7 @@ export const oncall = defineRead({
   },
 });
 
-/** Names are mentioned as people, which only shows them: an answer to one person notifies nobody else. */
+/** Names are formatted as mentions. That notifies nobody, because only one person sees the answer. */
 function scheduleParts({ schedule, shifts }: Known): readonly Part[] {
   if (isRefusal(shifts)) return [{ kind: "text", icon: "warn", text: [bold(schedule), `: ${shifts.message}`] }];
   const { now, next } = shifts;

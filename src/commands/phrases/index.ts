@@ -1,4 +1,4 @@
-// Gives each verb its synonyms and sample phrases. They stand side by side, because verbs compete for the same words.
+// Gives each verb its synonyms and sample phrases. They are kept together, because verbs compete for the same words.
 
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { PhraseTable } from "../../core/verbs/phrases.ts";

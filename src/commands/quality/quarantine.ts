@@ -63,7 +63,8 @@ function decide(consumed: DatasetConsumers, { requestId, requestedAt }: CommandC
   const holds = listText([...heldNames(dataset), ...loose.map(({ ref }) => shortName(ref))]);
   const day = new Date(requestedAt).toISOString().slice(0, 10);
   const mark = isNew ? { [quarantinedAnnotation]: `${requestId ?? "a request"} of ${day}` } : {};
-  // The dataset comes first: if the plan stops halfway, the gate is closed and a release finds all that is held.
+  // The dataset comes first, so that if the plan stops halfway, the gate is closed and a release finds everything that
+  // is held.
   const edits: Edit[] = [
     ...(isNew || holds !== listText(heldNames(dataset))
       ? [{ live: dataset, annotations: { ...mark, [holdsAnnotation]: holds } }]

@@ -35,7 +35,7 @@ export const unquarantine = defineChange({
   params: { target: datasetTarget },
   needs: ["clusters"],
   async observe({ clusters }, { target }) {
-    // Without its label it is no dataset, but may still hold others.
+    // Without its label it is not a dataset, but it may still hold other CronJobs.
     const dataset = await readLive(clusters, target);
     if (isRefusal(dataset)) return dataset;
     // A dataset that was created again has lost its list. The labels still lead to what it holds.
@@ -63,7 +63,7 @@ export const unquarantine = defineChange({
     const staying = freed.filter(({ suspend }) => suspend === undefined).map(({ live }) => shortName(live.ref));
     return draft({
       title: `Release ${formatObjectInProse(dataset.ref)} from quarantine`,
-      // The dataset comes last: if the plan stops halfway, the same command does the rest.
+      // The dataset comes last, so that if the plan stops halfway, the same command does the rest.
       ...editsDraft([...freed, ...(isMarked ? [unmark] : [])]),
       undo: {
         kind: "command",

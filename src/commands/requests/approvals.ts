@@ -63,13 +63,13 @@ export const approvals = defineRead({
 const saidIn = (says: string): Text => (says === "" ? [] : sentenceText(says));
 const awaitsApproval = ({ state }: Request): boolean => state === "pending" || state === "planned";
 
-/** Those of a P0 or P1 come first. */
+/** Requests of a P0 or P1 incident come first. */
 function listOf(waiting: readonly Waiting[], context: CommandContext): Part {
   const rank = ({ request }: Waiting): number => Number(request.called?.severity === undefined);
   return { kind: "list", rows: waiting.toSorted((a, b) => rank(a) - rank(b)).map((one) => row(one, context)), toSee };
 }
 
-/** What a request needs is left out for those who can give it: the form says it. */
+/** The missing approvals are left out for people who can give them, because the form shows them. */
 function row({ request, forMe }: Waiting, context: CommandContext): readonly Piece[] {
   const severity = awaitsApproval(request) ? request.called?.severity : undefined;
   const standing = awaitsApproval(request)

@@ -82,7 +82,7 @@ async function checkNoGrants(grants: Grants): Promise<Refusal | null> {
   );
 }
 
-/** Planned anew, it would show the keys that the upgrade put under approval, and so lose its votes. */
+/** If it were planned again, it would show the keys that the upgrade put under approval, and so lose its votes. */
 function earlierChange(file: PolicyFile, offered: PolicyText, [change]: readonly Change[]): SettingChange | null {
   const { earlier } = file.inForce();
   if (change?.kind !== "setting" || earlier === undefined) return null;

@@ -33,7 +33,7 @@ export const remind = defineOwn({
 
 const maxChoices = 10;
 
-/** The one that was requested in this channel or has its card here; else the only one. */
+/** Returns the request that was made in this channel or has its card here, or else the only one. */
 async function waitingOf(requests: Requests, { person, channelId }: CommandContext): Promise<Request | Refusal> {
   const mine = await requests.list({
     states: ["planned", "pending"],
@@ -45,7 +45,7 @@ async function waitingOf(requests: Requests, { person, channelId }: CommandConte
   if (only === undefined)
     return refuse("no-such-request", "No request of yours waits for approval.", "Open requests: `/ops approvals`");
   if (others.length === 0) return only;
-  // Ids only: a refusal is recorded, and one of them may be private.
+  // List only ids, because a refusal is recorded, and one of the requests may be private.
   return refuse(
     "ambiguous-target",
     `${others.length + 1} of your requests wait for approval.`,

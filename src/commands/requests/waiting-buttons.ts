@@ -5,13 +5,13 @@ import type { Button } from "../../core/messages/message.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 
-/** `forMe`: the asker's approval would count. A shared answer is read by others who may vote. */
+/** `forMe` means that the reader's approval would count. A shared answer is also read by others who may vote. */
 export function waitingButtons(
   request: Request,
   forMe: boolean,
   { person, isShared }: CommandContext,
 ): readonly Button[] {
-  // What a runbook or schedule posts is not on record as an answer, so its button would be taken for a forged one.
+  // A post by a runbook or schedule is not recorded as an answer, so its button would be rejected as forged.
   if (request.state !== "pending" || request.isUnreadable === true || person.runsAs !== undefined) return [];
   return [
     ...(forMe || isShared === true ? [reviewButton(request)] : []),

@@ -18,7 +18,7 @@ export const unwatch = defineOwn({
   summary: "End a watch of this channel, or one of your own",
   examples: ["unwatch shop", "unwatch all", "unwatch --selector team=payments"],
   params: {
-    // Not a target: what a watch covers may have been deleted.
+    // This is not resolved as a target, because the watched object may have been deleted.
     which: optionalWord({ usage: "WATCHED", summary: "a namespace, a workload, a cluster, a watch's id, or all" }),
     until: withKeyword(
       "until",
@@ -69,7 +69,7 @@ export const unwatch = defineOwn({
   },
 });
 
-/** Keeping some topics begins a watch anew, which needs the right to `watch`. */
+/** Keeping some topics starts a new watch, which needs the right to `watch`. */
 function checkOnlyTopics({ scope, topics }: Watch, unwanted: readonly WatchTopic[] | undefined): Refusal | null {
   const kept = topics.filter((topic) => unwanted?.includes(topic) === false);
   if (kept.length === 0) return null;
@@ -80,7 +80,7 @@ function checkOnlyTopics({ scope, topics }: Watch, unwanted: readonly WatchTopic
   );
 }
 
-/** Every way to write it, in lower case. */
+/** Returns every way to write the watch's scope, in lower case. */
 function namesOf({ id, scope: { cluster, namespace, workload } }: Watch): readonly string[] {
   const kinds = workload === undefined ? [] : ["", `${workload.kind}/`, ...(shortKinds[workload.kind] ?? [])];
   const objects = kinds.map((kind) => `${kind}${workload?.name}`);

@@ -1,4 +1,4 @@
-// Defines the `installation` key, and checks that a further bot uses no name of the first one.
+// Defines the `installation` key, and checks that an additional bot uses none of the first bot's names.
 import type { Config } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import {

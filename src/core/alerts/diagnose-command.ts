@@ -4,7 +4,7 @@ import type { FiredAlert } from "../records/alert.ts";
 export const diagnoseCommand = (first: FiredAlert, all: readonly FiredAlert[]): string =>
   `diagnose ${targetOf(first, all)}`.trim();
 
-/** Labels are other people's text, so only a Kubernetes name may become part of a command. */
+/** Labels are untrusted, so only a valid Kubernetes name may become part of a command. */
 const isName = (text: string): boolean => /^[a-z0-9][a-z0-9.-]{0,252}$/.test(text);
 
 /** The narrowest of workload, node, namespace and cluster that all the alerts are about. */

@@ -7,14 +7,14 @@ import { alertSubject, formatAlertObject, isDataSourceAlert } from "./subject.ts
 
 type Labels = Readonly<Record<string, string>>;
 
-/** `senders`: the servers that it may come from. */
+/** `senders` are the servers that may have sent the alert. */
 export function firedAlert(
   of: {
     readonly labels: Labels;
     readonly annotations: Labels;
     readonly since: number;
     readonly generatorUrl?: string;
-    /** Grafana sends these beside the annotations. */
+    /** Grafana sends these links outside the annotations. */
     readonly dashboardUrl?: string;
     readonly panelUrl?: string;
   },
@@ -39,7 +39,7 @@ export function firedAlert(
 }
 
 function wordsOf({ alertname = "" }: Labels, annotations: Labels): Pick<FiredAlert, "summary" | "description"> {
-  // These keep the annotations of their rule, which describe trouble that nobody has measured.
+  // These alerts keep their rule's annotations, although the problem described there was never measured.
   if (isDataSourceAlert(alertname))
     return { summary: `Grafana ${alertname === "DatasourceError" ? "could not run the query" : "got no data"}` };
   const summary = oneLine(annotations.summary || annotations.message || annotations.description || "", 300);
@@ -64,7 +64,10 @@ export function alertTitle({ name, summary, workload, object }: FiredAlert): str
 export const formatAlert = ({ name, object }: Pick<FiredAlert, "name" | "object">): string =>
   object ? `${name} (${formatAlertObject(object)})` : name;
 
-/** kube-prometheus fires these to show that alerting works, and to inhibit others. One about an object is somebody's own. */
+/**
+ * kube-prometheus fires these alerts to show that alerting works, and to inhibit others. An alert of the same name that
+ * names an object is a custom one.
+ */
 export const isHeartbeat = ({ name, object }: FiredAlert): boolean =>
   ["Watchdog", "DeadMansSwitch", "InfoInhibitor"].includes(name) && !object;
 

@@ -1,5 +1,6 @@
-// Says what an alert is about. Prometheus adds the labels of the exporter that it scraped, and those are not the subject.
-// Sources: the rules of kube-prometheus, the metrics of kube-state-metrics, and the labels of GKE, Grafana and OpenTelemetry.
+// Finds the subject of an alert.
+// Prometheus adds the labels of the exporter that it scraped, and those are not the subject. Sources: the rules of
+// kube-prometheus, the metrics of kube-state-metrics, and the labels of GKE, Grafana and OpenTelemetry.
 import type { AlertObject } from "../records/alert.ts";
 import { redact } from "../secrets/secrets.ts";
 import { oneLine } from "../text/one-line.ts";
@@ -12,34 +13,34 @@ export interface AlertSubject {
   readonly namespace: string | null;
   /** The workload or service that the object belongs to. A valid Kubernetes name, because it becomes part of commands. */
   readonly workload: string | null;
-  /** The label `namespace`, where it only says where the exporter runs. */
+  /** The `namespace` label, if it only names the exporter's namespace. */
   readonly exporterNamespace?: string;
   /** The labels that name the object and its namespace. */
   readonly namedBy: readonly string[];
 }
 
-/** What is no object of a cluster. `Workload` is one whose kind the labels don't tell. */
+/** Subjects that are not cluster objects. `Workload` means that the labels don't give the kind. */
 const otherKinds = ["Workload", "Address", "Host", "Component", "Rule"];
 export const isClusterObject = ({ kind }: AlertObject): boolean => !otherKinds.includes(kind);
 
-/** They report on others. */
+/** These exporters report on other workloads. */
 const exporters =
   /kube-state-metrics|kubelet|cadvisor|node[-_]?exporter|windows[-_]exporter|blackbox|pushgateway|x509-certificate/;
-/** They report on a server outside their own pod. */
+/** These exporters report on a server outside their own pod. */
 const serverExporters =
   /(^|-)(prometheus-[a-z]+|postgres(ql)?|mysqld?|redis|kafka|mongodb|elasticsearch|rabbitmq|memcached|snmp)[-_]exporter/;
-/** They report on the objects that they manage, and also on themselves. */
+/** These controllers report on the objects that they manage, and also on themselves. */
 const controllers =
   /argo-?cd|argo-rollouts|cert-?manager|external-secrets|ingress-nginx|nginx-ingress|keda|velero|(source|kustomize|helm)-controller/;
 const controlPlane = /(?:^|\/)(?:kube-)?(apiserver|scheduler|controller-manager|proxy|etcd)$/;
 /** The jobs of Prometheus's own chart, each of which scrapes many workloads. */
 const sharedJob = /^kubernetes-(pods|services?|nodes|apiservers)/;
 
-/** What a controller adds to the name of a pod. Kubernetes generates no vowels. */
+/** The suffix that a controller adds to a pod's name. Kubernetes generates no vowels. */
 const podSuffix = /(-[bcdfghj-np-tv-xz0-9]{6,10})?-[bcdfghj-np-tv-xz2-9]{5}$|-\d+$/;
 const same = (name: string): string => name;
 
-/** Kinds with a label of their own, the first that fits, and how the name of their workload follows from theirs. */
+/** Kinds that have their own label, each with a way to derive the workload's name. The first match wins. */
 const labelledKinds: readonly (readonly [kind: string, label: string, workload?: (name: string) => string])[] = [
   ["HorizontalPodAutoscaler", "horizontalpodautoscaler", (name) => name.replace(/^keda-hpa-|-hpa$/, "")],
   ["HorizontalPodAutoscaler", "hpa", (name) => name.replace(/^keda-hpa-|-hpa$/, "")],
@@ -104,7 +105,7 @@ class Reader {
   }
 }
 
-/** Grafana hands on `resource.label.pod_name` and `k8s.pod.name` as its data source gave them. */
+/** Grafana passes on `resource.label.pod_name` and `k8s.pod.name` unchanged from its data source. */
 const plainLabel = (label: string): string =>
   label
     .toLowerCase()
@@ -139,9 +140,9 @@ function isOutsideNamespaces({ kind }: Named, read: Reader): boolean {
 function objectIn(read: Reader): Named | null {
   const alert = read.text("alertname");
   const [rule] = read.all("rulename");
-  // They have the labels of their rule, but say nothing about what it watches.
+  // These alerts carry their rule's labels, but report nothing about the rule's subject.
   if (isDataSourceAlert(alert)) return rule === undefined ? null : { ...shown(rule), kind: "Rule" };
-  // Here the exporter is what fails.
+  // In these alerts the exporter itself is failing.
   const [target] = alert === "TargetDown" ? read.names("service", "job") : [];
   if (target !== undefined) return { ...target, kind: "Service", workload: target.name };
   const own = byOwnLabel(read) ?? byNameLabel(read);
@@ -151,7 +152,7 @@ function objectIn(read: Reader): Named | null {
   return outside ?? running(read) ?? machineOf(read);
 }
 
-/** Whatever pod or service its other labels name. */
+/** Whether the alert is about a machine, even if its other labels name a pod or service. */
 function isOfMachine(read: Reader): boolean {
   if (/node[-_]?exporter|windows[-_]exporter/.test(read.text("job"))) return true;
   return /^(Kube(rnetes)?)?Node(?!J[Ss])[A-Z]|^Kubelet/.test(read.text("alertname")) && read.all("node").length > 0;
@@ -227,7 +228,7 @@ function isExportersPod({ label, name }: Found, read: Reader): boolean {
   return !/^(Kube(rnetes)?)?(Pod|Container|CPUThrottling)/.test(read.text("alertname"));
 }
 
-/** A machine, or the scrape job where nothing says more. */
+/** Returns the machine, or the scrape job if the labels name no machine. */
 function machineOf(read: Reader): Named | null {
   const [node] = read.names("node", "node_name", "nodename");
   const [instance] = read.all("instance");
@@ -236,7 +237,7 @@ function machineOf(read: Reader): Named | null {
   // The Pushgateway's own address says nothing about the job that pushed.
   if (job !== undefined && (instance === undefined || job.label === "exported_job"))
     return { ...job, kind: "Workload", workload: job.name };
-  // Their address is that of the exporter's pod.
+  // The address of these targets is that of the exporter's pod.
   if (instance === undefined || (job === undefined && /kube-state-metrics|pushgateway/.test(scraped(read))))
     return null;
   const { name } = shown(instance);

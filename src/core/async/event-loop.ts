@@ -19,7 +19,7 @@ export function timeSlices(): () => Promise<void> {
   };
 }
 
-/** As `map`, with other work in between. */
+/** Like `map`, but lets other work run in between. */
 export async function mapInSlices<T, R>(items: Iterable<T>, work: (item: T) => R): Promise<R[]> {
   const pause = timeSlices();
   const results: R[] = [];

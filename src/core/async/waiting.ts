@@ -1,7 +1,7 @@
 // Tracks which sources a command is waiting for, so that the surface can show that before the answer.
 import { AsyncLocalStorage } from "node:async_hooks";
 
-/** Told when a wait begins; what it returns is called when the wait ends. */
+/** Called when a wait begins. The function that it returns is called when the wait ends. */
 export type OnWait = (source: string) => () => void;
 
 const listener = new AsyncLocalStorage<OnWait>();

@@ -7,7 +7,7 @@ export async function within<T, L>(clock: Clock, ms: number, promise: Promise<T>
   try {
     return await Promise.race([promise, clock.wait(ms, stop.signal).then(late)]);
   } finally {
-    // A reason of its own: without one, each abort would make an exception with its stack.
+    // Without an explicit reason, each abort would create an exception and capture its stack.
     stop.abort("over");
   }
 }

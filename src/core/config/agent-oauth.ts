@@ -3,7 +3,7 @@
 export interface AgentOAuth {
   /** Defaults to the issuer of `identity.provider`. In either case its subjects must be those of people's sign-ins. */
   readonly issuer?: string;
-  /** Absent: the resource. */
+  /** Defaults to the resource URL. */
   readonly audience?: string;
   /** The scopes' names in access tokens. */
   readonly scopes: Readonly<Record<AgentScope, string>>;

@@ -1,4 +1,4 @@
-// Defines `auth`, the ways in which the bot identifies itself to an outside system over HTTP, and their contradictions.
+// Defines the config key `auth`, which authenticates the bot to an outside system over HTTP, and checks it for conflicts.
 import { at, type Json, mapAt, textAt } from "../json/json.ts";
 import * as s from "./settings.ts";
 
@@ -103,7 +103,7 @@ export interface AuthPlace {
   readonly needsCredential?: boolean;
 }
 
-/** Checks `auth` against the keys beside it. */
+/** Checks `auth` against its sibling keys. */
 export function checkAuth(
   server: Json,
   { tokenEnv = ["tokenEnv"], needsCredential }: AuthPlace = {},

@@ -1,7 +1,7 @@
 // Computes and formats the cost of requested CPU, memory and GPUs from the configured prices.
 import { plural } from "../text/plural.ts";
 
-/** For one hour. */
+/** Prices per hour. */
 export interface Prices {
   readonly currency: string;
   readonly cpuHour: number;
@@ -26,7 +26,7 @@ export function costPerHour({ cores, memoryBytes, gpus }: Requested, prices: Pri
   return cores * prices.cpuHour + gibibytes(memoryBytes) * prices.memoryGiBHour + gpus * (prices.gpuHour ?? 0);
 }
 
-/** How `costPerHour` came about: `4 cores × 0.04 + 16 GiB × 0.005`. It names GPUs that have no price. */
+/** Explains `costPerHour`, as in `4 cores × 0.04 + 16 GiB × 0.005`. It names GPUs that have no price. */
 export function costFormula({ cores, memoryBytes, gpus }: Requested, prices: Prices): string {
   const counted = (count: number, unit: string): string => `${short(count)} ${plural(count, unit)}`;
   const sum = `${counted(cores, "core")} × ${prices.cpuHour} + ${short(gibibytes(memoryBytes))} GiB × ${prices.memoryGiBHour}`;
@@ -64,7 +64,7 @@ export function costOfPods(pod: Requested, sizes: readonly number[], prices: Pri
   };
 }
 
-/** For a card. A step of a schedule or a runbook is seldom meant to stay for a month. */
+/** Formats the cost for a card. A step of a schedule or a runbook is seldom meant to stay for a month. */
 export function costLines(cost: Cost | string, { isAhead }: { readonly isAhead?: true }): readonly string[] {
   if (typeof cost === "string") return [cost];
   return isAhead === true ? [cost.hour, cost.formula] : [cost.hour, cost.month, cost.formula];

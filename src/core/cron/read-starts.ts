@@ -9,7 +9,7 @@ import { clockText, wallsOf } from "./wall-clock.ts";
 
 type Starts = Pick<Timing, "cron" | "words">;
 
-/** crontab(5) has these, and so has a CronJob. */
+/** Both crontab(5) and CronJobs accept these. */
 const shorthands: ReadonlyMap<string, string> = new Map([
   ["@hourly", "hourly"],
   ["@daily", "daily at 00:00"],
@@ -41,7 +41,7 @@ export function readStarts(typed: string, now: number): Starts | Refusal {
 
 const daysAndTime = /^(?:weekly on |every week on |every |on )?(.+?) (?:at (?=.)|(?=\d))(.+)$/;
 
-/** What follows “until”: a time of day, on the next day that has it or on the next of some days. */
+/** Parses the text after “until”: a time of day, on the next day that has that time or on the next of the listed days. */
 export function readUntil(text: string): Pick<Timing, "backAtMinute" | "backOnDays" | "words"> | Refusal {
   const [, typedDays, time = text] = (/^[a-z]/.test(text) && daysAndTime.exec(text)) || [];
   const days = typedDays === undefined ? null : readDayList(typedDays);
@@ -99,7 +99,7 @@ function onDate(text: string, minute: number, now: number): Starts | Refusal {
   return { cron: cronAt(minute, `${date.getUTCDate()} ${date.getUTCMonth() + 1} *`), words };
 }
 
-/** Minutes after midnight. An hour alone is refused: it could be of the morning or of the evening. */
+/** Returns minutes after midnight. An hour alone is refused, because it could mean morning or evening. */
 function readClock(text: string, after: "at" | "until"): number | Refusal {
   if (text === "midnight" || text === "noon") return text === "noon" ? 12 * 60 : 0;
   const [, hours, minutes, half] = /^(\d{1,2})(?::([0-5]\d))? ?(am|pm)?$/.exec(text) ?? [];
@@ -193,7 +193,7 @@ function readCron(cron: string): Starts | Refusal {
   return { cron, words: `cron ${cron}` };
 }
 
-/** Only what crontab(5) has: what is stored must not depend on one library's additions. */
+/** Accepts only crontab(5) syntax, so that stored schedules don't depend on one library's extensions. */
 function isField(field: string, index: number): boolean {
   const item = /^(\*|(\d{1,2}|[a-z]{3})(-(\d{1,2}|[a-z]{3}))?)(\/\d{1,2})?$/;
   if (!field.split(",").every((one) => item.test(one))) return false;

@@ -12,7 +12,7 @@ import { clockText, minuteAfter, wallsOf } from "./wall-clock.ts";
 const minIntervalMinutes = 5;
 const maxTextLength = 400;
 
-/** `here.zone` is for a text that names none. */
+/** `here.zone` applies if the text names no zone. */
 export function readTiming(text: string, here: { readonly zone: string; readonly now: number }): Timing | Refusal {
   if (text.length > maxTextLength)
     return invalidTiming(`The times have ${text.length} characters.`, `Use at most ${maxTextLength}.`);
@@ -96,7 +96,7 @@ function canonicalZone(zone: string): string | Refusal {
   return zone.includes("/") && known.toLowerCase() !== zone.toLowerCase() ? zone : known;
 }
 
-/** More starts than any one day has. */
+/** This is more starts than one day can have. */
 const startsChecked = 300;
 
 function checkTiming({ cron, zone, backAtMinute, backOnDays, words }: Timing, now: number): Refusal | null {

@@ -6,8 +6,9 @@ import { momentText, reachedAt, shownAt } from "../time/zone.ts";
 import { minuteAfter, type NextWall, wallsOf } from "./wall-clock.ts";
 
 /**
- * Strictly after; null: never. Times that the clocks skip act once, when the gap ends, and a time that comes twice acts the first
- * time. With `*` as its hour it acts whenever the clocks show its minute.
+ * Returns the next start strictly after the given time, or null if there is none. Times that daylight saving skips run
+ * once, when the gap ends. A repeated time runs the first time. With `*` as its hour, a schedule runs whenever the
+ * clock shows its minute.
  */
 export function nextTime({ cron, zone }: Timing, afterMs: number): number | null {
   const next = wallsOf(cron);
@@ -30,8 +31,8 @@ function byTomorrowsClocks(next: NextWall, zone: string, afterMs: number): numbe
 }
 
 /**
- * When to undo what was due at `startedMs`, as `nextTime` gave it; null: it stays. It is `startedMs` itself where the clocks skip
- * all the time between the two.
+ * Returns when to undo the run that `nextTime` scheduled for `startedMs`, or null if it stays. Returns `startedMs`
+ * itself if daylight saving skips all the time between the two.
  */
 export function backAt({ cron, zone, backAtMinute, backOnDays }: Timing, startedMs: number): number | null {
   if (backAtMinute === null) return null;
@@ -41,7 +42,7 @@ export function backAt({ cron, zone, backAtMinute, backOnDays }: Timing, started
   return Math.max(startedMs, reachedAt(minuteAfter(meant, backAtMinute, backOnDays), zone));
 }
 
-/** By the calendar's own zone. */
+/** Uses the calendar's own time zone. */
 export function isDayOf({ zone, days }: Calendar, ms: number): boolean {
   const day = momentText(ms, zone).slice(0, 10);
   return days.some(({ from, until }) => from <= day && day <= until);

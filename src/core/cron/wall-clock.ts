@@ -2,7 +2,7 @@
 import { Cron } from "croner";
 import { dayMs, minuteMs } from "../time/duration.ts";
 
-/** Strictly after; null: never. */
+/** Returns the next wall time strictly after the given one, or null if there is none. */
 export type NextWall = (wall: number) => number | null;
 
 /** Throws for a wrong cron. Croner gets no zone: with one it drops or repeats times on the days when clocks change. */

@@ -25,7 +25,10 @@ export function acceptCommand(words: string, pod = ownPod): string {
   return `kubectl -n ${pod.namespace} exec deployment/${deployment} -- node ${programInImage} ${accept}`;
 }
 
-/** For a bot that does not start: its own pod takes no `kubectl exec`. Follows a verb such as “run”. */
+/**
+ * The command to use when the bot does not start, so that `kubectl exec` can't reach its pod. The text follows a verb
+ * such as “run”.
+ */
 export function acceptCommandWhileDown(words: string, pod = ownPod): string {
   if (pod === null || pod.isMaintenance) return `\`${acceptCommand(words, pod)}\``;
   return `\`${acceptCommand(words, { ...pod, isMaintenance: true })}\` with the chart's maintenance.enabled=true`;

@@ -3,7 +3,7 @@ import { closeSync, fsyncSync, openSync, statSync } from "node:fs";
 
 export function flushToDisk(path: string): void {
   const isDirectory = statSync(path).isDirectory();
-  // Windows flushes only what is open for writing, and so no directory.
+  // Windows can only flush what is open for writing, so it can't flush a directory.
   if (isDirectory && process.platform === "win32") return;
   const handle = openSync(path, isDirectory ? "r" : "r+");
   try {

@@ -1,7 +1,7 @@
 // Tells whether this process would leave files in a directory that the directory's owner can't open.
 import { statSync } from "node:fs";
 
-/** As under sudo. Any other user is stopped by the directory's mode. */
+/** This happens under sudo. The directory's mode stops any other user. */
 export function isRootInForeignDirectory(directory: string): boolean {
   return process.getuid?.() === 0 && statSync(directory).uid !== 0;
 }

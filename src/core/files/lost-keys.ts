@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { copiedLine } from "../text/decode-text.ts";
 import { acceptCommandWhileDown } from "./accept-command.ts";
 
-/** `audit.vkey` is not among them: it is written again from its private half. */
+/** `audit.vkey` is not listed, because it is recreated from its private key. */
 export const keyNames = ["requests.key", "secret-tags.key", "audit.pem"] as const;
 export type KeyName = (typeof keyNames)[number];
 

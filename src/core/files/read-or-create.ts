@@ -14,7 +14,7 @@ import { dirname } from "node:path";
 
 export interface NewFileOptions {
   readonly mode: number;
-  /** Called where the file is not there. */
+  /** Called if the file is missing. */
   readonly make: () => string;
 }
 

@@ -5,13 +5,13 @@ import type { Log } from "../ports/log.ts";
 import { bodyBudget, type RequestBody } from "./request-body.ts";
 
 export interface WebRequest {
-  /** As it came, after the first `?`. */
+  /** The raw text after the first `?`. */
   readonly query: URLSearchParams;
-  /** By lower-case name; of a name that came several times the first. */
+  /** Keyed by lower-case name. A repeated header keeps its first value. */
   readonly headers: ReadonlyMap<string, string>;
   /** "" for GET. */
   readonly body: string;
-  /** What stood in the place of `:id`, as it came. */
+  /** The raw path segment that matched `:id`. */
   readonly id?: string;
   /** Aborts when the client has gone. */
   readonly signal?: AbortSignal;
@@ -25,7 +25,7 @@ export interface WebResponse {
 
 export interface Route {
   readonly method: "GET" | "POST";
-  /** Matched whole; a part `:id` stands for any one part. The first route that matches answers. */
+  /** Must match the whole path. `:id` matches any one segment. The first matching route answers. */
   readonly path: string;
   /** Default: what a form needs. */
   readonly maxBodyBytes?: number;
@@ -33,11 +33,11 @@ export interface Route {
   readonly tooLarge?: WebResponse;
   /** Called before the body is read, so that an unauthorized body takes no memory. */
   readonly refuses?: (headers: WebRequest["headers"]) => WebResponse | null;
-  /** Throws for faults only; then the answer is 500 and says nothing. */
+  /** Throws only for faults. The response is then a 500 without details. */
   readonly answer: (request: WebRequest) => WebResponse | Promise<WebResponse>;
 }
 
-/** More than any form of ours holds. */
+/** Larger than any of the bot's forms. */
 const formBytes = 16_384;
 
 /** Returns true if a route handles the request. False leaves it untouched for another handler. */

@@ -22,11 +22,14 @@ export const jsonLimits = {
   alerts: { maxValues: 1_500_000, maxDepth },
   /** Twice a page of 1,000 pods with 1,000 values each. */
   cluster: { maxValues: 2_000_000, maxDepth },
-  /** For what is never walked to its leaves. Kubernetes stores up to 10,000 levels, and one such object must not stop a watch. */
+  /**
+   * For JSON that is never walked to its leaves. Kubernetes stores up to 10,000 levels, and one such object must not
+   * stop a watch.
+   */
   clusterAnyDepth: { maxValues: 2_000_000, maxDepth: 10_100 },
 } as const satisfies Record<string, JsonLimits>;
 
-/** As the second argument of `JSON.parse`. `source` is a number or a string as it was written. */
+/** Like the second argument of `JSON.parse`. `source` is the original text of a number or string. */
 export type Reviver = (key: string, value: unknown, context?: { readonly source?: string }) => unknown;
 
 /** `problem` completes "The body …". It quotes nothing of the text, which may hold a credential. */
@@ -72,7 +75,7 @@ export interface JsonCount {
 
 export const chars = { quote: 34, comma: 44, backslash: 92, list: 91, listEnd: 93, map: 123, mapEnd: 125 } as const;
 
-/** Moves `count` on to `until`. Text that is not JSON is counted correctly up to its first error, where a parser stops. */
+/** Advances `count` to `until`. Invalid JSON is counted correctly up to its first error, where a parser stops. */
 export function countJson(
   text: string,
   count: JsonCount,

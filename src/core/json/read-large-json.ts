@@ -46,7 +46,7 @@ type Members = Json[] | Record<string, Json>;
 /** A list or map that is still open. A small one is left to the slice of its parent. */
 interface Container {
   readonly opensAt: number;
-  /** Where the members begin that are not parsed yet, and where the last of them begins. */
+  /** The offsets of the first and the last member that is not parsed yet. */
   from: number;
   memberFrom: number;
   members: Members | null;
@@ -58,7 +58,7 @@ interface Parser {
   readonly text: string;
   readonly parse: (slice: string) => Members;
   readonly sliceLength: number;
-  /** The first stands for the whole text, as a list of one value. */
+  /** The first entry represents the whole text, as a list of one value. */
   readonly open: Container[];
   at: number;
 }

@@ -6,8 +6,9 @@ import type { Call } from "./kube.ts";
 const verbs = { POST: "create", PUT: "update", PATCH: "patch", DELETE: "delete" } as const;
 
 /**
- * Read from method and path as apiserver's RequestInfoFactory does (pkg/endpoints/request/requestinfo.go). An apply or update
- * of an object that is not there creates it, and is asked about as both (pkg/endpoints/handlers/patch.go, withAuthorization).
+ * Derives the accesses from method and path, as apiserver's RequestInfoFactory does
+ * (pkg/endpoints/request/requestinfo.go). Applying or updating a missing object creates it, so it needs both rights
+ * (pkg/endpoints/handlers/patch.go, withAuthorization).
  */
 export function accessesOf(call: Pick<Call, "method" | "path" | "guard">): readonly Access[] {
   const asked = { verb: verbs[call.method], ...parseApiPath(call.path) };

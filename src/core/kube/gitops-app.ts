@@ -25,7 +25,7 @@ export type AppRow = {
 /** The limit for one kind in one cluster. */
 export const maxApps = 10_000;
 
-/** What an app deploys. An empty kind and name stand for anything in the namespace. */
+/** An object that an app deploys. An empty kind and name match anything in the namespace. */
 export interface Deployed {
   readonly namespace: string | null;
   /** As the policy names it: `deployment.apps`. */

@@ -1,4 +1,5 @@
-// Names what a bot has in a cluster, so that several bots can share one. deploy/helm/countersign derives the same names.
+// Names the bot's objects in a cluster, so that several bots can share one cluster.
+// deploy/helm/countersign derives the same names.
 import type { JsonObject } from "../json/json.ts";
 
 /** The configuration's `installation`. The first bot of a cluster has none. */
@@ -44,6 +45,6 @@ export const reaperNameOf = (installation: Installation): string => `countersign
 export const grantsNamespaceOf = (installation: Installation): string =>
   `countersign-grants${suffix("-", installation)}`;
 
-/** Only accounts with these two users get rights from `countersign rbac`. Those of any other are the admin's to choose. */
+/** `countersign rbac` gives rights only to accounts with these two users. The admin chooses the rights of any other. */
 export const watchesUserOf = (installation: Installation): string => `countersign-watches${suffix(".", installation)}`;
 export const alertsUserOf = (installation: Installation): string => `countersign-alerts${suffix(".", installation)}`;

@@ -45,7 +45,7 @@ type Guard =
   | "body-metadata"
   /** Delete: preconditions in DeleteOptions. */
   | "delete-preconditions"
-  /** Eviction of a pod: its uid among the preconditions of the deletion. Whichever version the pod has, it is the same pod. */
+  /** Eviction of a pod: the deletion's preconditions hold its uid. The pod's version does not matter. */
   | "eviction-preconditions"
   /** POST: the object must not exist. */
   | "create";

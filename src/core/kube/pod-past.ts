@@ -8,7 +8,7 @@ export interface PodPast {
   readonly workload: string;
   /** The hash of its template, from its labels; "" if unknown. */
   readonly revision: string;
-  /** Its containers that run again after an end. */
+  /** Containers that ended and are running again. */
   readonly restarted: readonly Restarted[];
   readonly eviction: Eviction | null;
   /** When it stopped being ready while its containers kept running; the oldest first. */
@@ -36,6 +36,6 @@ export interface Eviction {
   readonly at: number;
   /** How long the pod had run; 0 if unknown. */
   readonly ranMs: number;
-  /** It wrote more than its own disk limit allows. Otherwise its node was short of something. */
+  /** The pod wrote more than its own disk limit allows. Otherwise its node ran short of a resource. */
   readonly isOverOwnLimit: boolean;
 }

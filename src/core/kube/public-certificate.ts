@@ -1,12 +1,12 @@
-// The type of what is public in a certificate.
+// The type for the public fields of a certificate.
 
 export interface PublicCertificate {
-  /** DNS names that it is for, `*.` ones among them. */
+  /** The DNS names that it covers, including wildcards. */
   readonly names: readonly string[];
-  /** In ms. */
+  /** In milliseconds since the epoch. */
   readonly notBefore: number;
   readonly notAfter: number;
-  /** Only where an issuer in its chain ends sooner. */
+  /** Set only if an issuer in its chain expires sooner. */
   readonly chainEndsAt?: number;
   /** A later certificate of the chain can't be read. */
   readonly isChainBroken?: true;

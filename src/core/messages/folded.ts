@@ -1,7 +1,10 @@
-// Folds the lesser parts of an answer away.
+// Folds the less important parts of an answer.
 import type { Piece } from "./message.ts";
 
-/** Nothing if there are no parts. Without `isFolded` they are returned as they are, as when the answer has nothing else. */
+/**
+ * Returns nothing if there are no parts. Without `isFolded` it returns the parts unchanged, for an answer that has
+ * nothing else.
+ */
 export function folded(title: string, parts: readonly Piece[], isFolded = true): readonly Piece[] {
   return isFolded && parts.length > 0 ? [{ kind: "details", title, parts }] : parts;
 }

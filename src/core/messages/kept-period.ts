@@ -1,4 +1,4 @@
-// Words why the bot's own records cover less than the period that was asked for.
+// Explains why the bot's own records cover less than the requested period.
 
 import type { KeptSince } from "../ports/requests.ts";
 import { formatCovered, onlyTheLast } from "./partial-period.ts";

@@ -14,7 +14,7 @@ export interface LogExcerpt {
 const maxLines = 25;
 const maxChars = 2_400;
 const maxLineChars = 600;
-/** Java's frames follow the exception, and Python's stand before it. */
+/** Java prints its stack frames after the exception, and Python prints them before it. */
 const maxLinesAfter = 6;
 const maxLinesAround = 15;
 
@@ -39,7 +39,10 @@ export function logExcerpt(log: string, focus: LogFocus): LogExcerpt {
 const cut = (line: string): string =>
   line.length > maxLineChars ? `${line.slice(0, maxLineChars).toWellFormed()}…` : line;
 
-/** Up to the next routine line, such as a shutdown notice. Leaves room for the error's own line and some before it. */
+/**
+ * The error ends at the next routine line, such as a shutdown notice. Leaves room for the error's own line and a few
+ * before it.
+ */
 function endOfError(lines: readonly string[], errorAt: number): number {
   let [to, chars] = [errorAt + 1, 0];
   for (const line of lines.slice(to, to + maxLinesAfter)) {

@@ -19,7 +19,7 @@ export type Text = readonly Span[];
 export type Icon = "ok" | "wait" | "run" | "warn" | "stop" | "lock" | "undo" | "info" | "high" | "medium" | "low";
 
 export interface Button {
-  /** What pressing it means; surfaces route by it. */
+  /** Identifies the button's action. Surfaces route clicks by it. */
   readonly action: ButtonAction;
   readonly label: string;
   readonly style?: "primary" | "danger";
@@ -47,7 +47,7 @@ export interface Step {
   readonly detail?: Text;
 }
 
-/** What stays of a log that is too long: its end, or the lines around its error. Of other text, the beginning stays. */
+/** Which part of a long log is kept: its end, or the lines around its error. Other text keeps its beginning. */
 export type LogFocus = "end" | "error";
 
 /** Any part of a message except a list. */
@@ -55,23 +55,26 @@ export type Piece =
   | { readonly kind: "heading"; readonly icon?: Icon; readonly text: string }
   | { readonly kind: "text"; readonly icon?: Icon; readonly text: Text }
   | { readonly kind: "fields"; readonly fields: readonly { readonly label: string; readonly value: Text }[] }
-  /** Other people's or machines' text, shown as it is, in fixed width. */
+  /** Untrusted text, shown unchanged in a fixed-width font. */
   | { readonly kind: "code"; readonly text: string; readonly focus?: LogFocus }
   | { readonly kind: "quote"; readonly by: string; readonly text: string }
   | {
       readonly kind: "table";
-      /** Makes it a list, which readers can sort and page through. Not shown everywhere: it names the rows, and adds no fact. */
+      /**
+       * Turns the table into a list that readers can sort and page through. Not every surface shows it, so it only
+       * names the rows.
+       */
       readonly caption?: string;
       readonly columns: readonly string[];
       readonly rows: readonly (readonly string[])[];
-      /** Where columns were moved for a phone: their indexes in the order in which programs get them. */
+      /** Set if columns were reordered for a phone. Holds their indexes in the order in which programs get them. */
       readonly programOrder?: readonly number[];
     }
   /** Folded away under its title until the reader opens it. Slack can't fold in a form: there all of it is shown. */
   | { readonly kind: "details"; readonly title: string; readonly parts: readonly Piece[] }
   | { readonly kind: "steps"; readonly title: string; readonly steps: readonly Step[] }
   | { readonly kind: "progress"; readonly done: number; readonly total: number; readonly label: string }
-  /** `more` stand in a menu beside the buttons, and act as buttons do. */
+  /** The buttons in `more` appear in a menu next to the others. */
   | { readonly kind: "buttons"; readonly buttons: readonly Button[]; readonly more?: readonly Button[] }
   | {
       readonly kind: "menu";
@@ -86,9 +89,9 @@ export interface List {
   readonly kind: "list";
   /** The parts of a row stay together. */
   readonly rows: readonly (readonly Piece[])[];
-  /** How many more there are that are not among the rows. */
+  /** How many further rows exist. */
   readonly others?: number;
-  /** A sentence that says how to see what is not shown. */
+  /** A sentence that explains how to see the omitted rows. */
   readonly toSee: string;
 }
 
@@ -100,7 +103,7 @@ export interface Attachment {
   readonly text: string;
   /** Drawn on surfaces that take files. The text describes it for surfaces without pictures. */
   readonly picture?: Picture;
-  /** Where only a part of it can be sent, that is its end. */
+  /** If only a part of a log can be sent, its end is kept. */
   readonly isLog?: true;
 }
 
@@ -109,7 +112,7 @@ export interface PodsSeen {
   readonly desired: number;
   /** `changing`: not all are ready yet, and none is in trouble. */
   readonly state: "ready" | "changing" | "failing";
-  /** Of the pod that is worst off: `CrashLoopBackOff`. */
+  /** The status of the least healthy pod, such as `CrashLoopBackOff`. */
   readonly reason: string | null;
 }
 
@@ -117,7 +120,7 @@ export interface Message {
   /** One line for notifications and for surfaces without parts; plain text. */
   readonly summary: string;
   readonly parts: readonly Part[];
-  /** Shown whole as files beside the message: what does not fit is attached, never cut. */
+  /** Sent whole, as files with the message. Text that does not fit is attached, never cut. */
   readonly attachments: readonly Attachment[];
   /** A channel that gets the same message, so a person who asked there needs no separate answer. */
   readonly repeats?: string | null;
@@ -129,14 +132,14 @@ export interface Message {
     readonly since: number | null;
     readonly symptoms: readonly string[];
     readonly releases?: Picture["moments"];
-    /** Where its causes lie. */
+    /** The namespaces of its causes. */
     readonly namespaces?: readonly string[];
     /** The likeliest first. */
     readonly causes?: readonly DiagnosedCause[];
     /** The causes that affect workloads, the likeliest first. */
     readonly problems?: readonly DiagnosedProblem[];
   };
-  /** What `status` saw of one workload, if that is up to date. No surface shows it. */
+  /** The pods that `status` saw for one workload, if that is up to date. No surface shows them. */
   readonly pods?: PodsSeen;
   /** The memory of a digest of checks. Dispatch stores it when it sends the message; surfaces ignore it. */
   readonly remember?: CheckMemory;
@@ -144,12 +147,12 @@ export interface Message {
 
 /** A cause of a diagnosis, as a watch needs it to post one message for it. */
 export interface DiagnosedProblem {
-  /** The same for all findings of one fault: the object to fix, as `shop/Secret/db`, or what else they have in common. */
+  /** The same for all findings of one fault: the object to fix, such as `shop/Secret/db`, or something else that they share. */
   readonly root: string;
   /** The object to fix. */
   readonly object: NamedObject;
   readonly slug: string;
-  /** What its pods show, each from the general to the particular: `["crash-loop", "1", "no key"]`. */
+  /** The pods' symptoms, each from general to specific: `["crash-loop", "1", "no key"]`. */
   readonly symptoms: readonly (readonly string[])[];
   readonly harms: readonly WorkloadHarm[];
   readonly says: string;
@@ -162,7 +165,7 @@ export interface DiagnosedProblem {
   /** The services, ingresses and routes that fail with them. */
   readonly entrances: readonly NamedObject[];
   readonly evidence: readonly string[];
-  /** What to do, with its buttons. */
+  /** The suggested next steps, with their buttons. */
   readonly steps: readonly Part[];
   readonly release?: BlamedRelease;
 }
@@ -193,7 +196,7 @@ export function message(summary: string, parts: readonly Part[], attachments: re
 
 export const bold = (text: string): Span => ({ kind: "bold", text });
 export const code = (text: string): Span => ({ kind: "code", text });
-/** For a call to act. */
+/** A mention that notifies the person. Use it when they must act. */
 export const person = (userId: string): Span => ({ kind: "person", userId });
 /** For records and listings: it notifies nobody. */
 export const personName = (userId: string): Span => ({ kind: "person", userId, isQuiet: true });

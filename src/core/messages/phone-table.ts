@@ -16,13 +16,13 @@ export interface TableLayout {
   readonly shortName?: string;
 }
 
-/** In characters: what a screen of 390 px shows of a table, and what the borders and margins of a cell take. */
+/** In characters: the table width that fits a 390 px screen, and the width of a cell's borders and margins. */
 const phoneWidth = 39;
 const cellMargin = 3;
 /** Longer cells wrap between words, to this width. */
 const wrappedFrom = 32;
 const wrappedWidth = 20;
-/** Of a shortened name: the end that Kubernetes generates, with its dash, and the most that is shown in all. */
+/** The lengths for a shortened name: the suffix that Kubernetes generates, with its dash, and the total. */
 const nameEnd = 6;
 const shortNameWidth = 17;
 /** A list of up to this many rows needs no pages. */

@@ -2,7 +2,7 @@
 import type { Button, Piece } from "./message.ts";
 
 type Details = Extract<Piece, { kind: "details" }>;
-/** A piece that holds no others. */
+/** A piece that contains no other pieces. */
 export type Leaf = Exclude<Piece, Details>;
 
 export function leavesOf(pieces: readonly Piece[]): readonly Leaf[] {
@@ -16,7 +16,7 @@ export function mapLeaves(pieces: readonly Piece[], map: (leaf: Leaf) => readonl
   );
 }
 
-/** For places that can't fold: each title in bold, then what it holds. */
+/** For places that can't fold. Shows each title in bold, followed by its content. */
 export function unfolded(pieces: readonly Piece[]): readonly Leaf[] {
   return pieces.flatMap((piece): readonly Leaf[] => {
     if (piece.kind !== "details") return [piece];

@@ -5,9 +5,9 @@ import type { Picture } from "./picture.ts";
 
 const maxNameLength = 100;
 
-/** `text` stands in for the picture where that can't be drawn. */
+/** `text` replaces the picture where it can't be drawn. */
 export function plotFile(picture: Picture, text: string): Attachment {
-  // Redacted first: without its case and its signs, a secret would no longer be recognised.
+  // Redact first, because a secret would not be recognised after its case and punctuation are changed.
   const words = redact(picture.title)
     .toLowerCase()
     .match(/[a-z0-9]+/g) ?? ["plot"];

@@ -1,7 +1,10 @@
 // Removes Great Expectations results from logs, because they can contain rows of the validated table.
 import { withoutColours } from "../text/without-colours.ts";
 
-/** One of these follows every list of rows, so also the mere end of a log has one. In JSON, escaped JSON, or as Python prints it. */
+/**
+ * One of these keys follows every list of rows, so a truncated log still has one. Matches JSON, escaped JSON and
+ * Python's output.
+ */
 const ofResult =
   /["'](?:(?:partial_)?unexpected_(?:list|counts|rows|index_list)|expectation_(?:config|type)|exception_info|evaluated_(?:expectations|validations)|great_expectations_version)\\*["']: ?|^\s+["']result_url["']:/;
 /** A line of a pretty-printed document. */
@@ -10,7 +13,7 @@ const ofDocument = /^\s+(?:["'{}[\]\d-]|true|false|null|NaN|Infinity)|^[{}[\]],?
 export const leftOut = "(A validation result is left out: it may hold rows. To see its score: /ops quality)";
 
 export const isOfResult = (line: string): boolean => ofResult.test(withoutColours(line));
-/** Only the other lines of its log tell whether the document is a result. */
+/** Only the log's other lines show whether the document is a validation result. */
 export const isOfDocument = (line: string): boolean => ofDocument.test(withoutColours(line));
 
 export function withoutRows(log: string): string {

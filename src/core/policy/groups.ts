@@ -4,7 +4,7 @@ import type { GroupConfig } from "./policy.ts";
 
 type Groups = readonly Pick<GroupConfig, "name" | "groups">[];
 
-/** These groups and every group that holds one of them, in the policy's order. */
+/** Returns these groups and every group that contains one of them, in the policy's order. */
 export function groupsAbove(groups: Groups, names: Iterable<GroupName>): readonly GroupName[] {
   const found = new Set(names);
   let before = -1;

@@ -1,6 +1,6 @@
 // Types for the weekly hours and calendars that rules and freezes use.
 
-/** Hours that return every week, in a zone. */
+/** A weekly time window in one time zone. */
 export interface WeeklyWindow {
   readonly kind: "weekly";
   readonly zone: string;
@@ -11,7 +11,7 @@ export interface WeeklyWindow {
   readonly untilMinute: number;
 }
 
-/** Days by name, such as public holidays; each from local midnight to local midnight. */
+/** A named set of days, such as public holidays. Each day runs from local midnight to local midnight. */
 export interface Calendar {
   readonly name: string;
   readonly zone: string;

@@ -20,16 +20,16 @@ export type Need =
       readonly kind: "votes";
       readonly count: number;
       readonly groups: readonly GroupName[];
-      /** The votes must come from at least so many different ones of `groups`. Absent: 1. */
+      /** The votes must come from at least this many different `groups`. Default: 1. */
       readonly distinctGroups?: number;
       /** The conditions under which these votes must be cast. Absent: those of the whole requirement. */
       readonly cast?: VoteConditions;
     }
   | { readonly kind: "all"; readonly of: readonly Need[] }
   | { readonly kind: "any"; readonly of: readonly Need[] }
-  /** All of these, and nobody of a later one votes before the ones before it are met. */
+  /** All stages must be met in order. Nobody votes in a stage before the earlier ones are met. */
   | { readonly kind: "stages"; readonly of: readonly Need[] }
-  /** Each of these counted by itself: one person's vote counts for every one of them that it fits. */
+  /** Each need is counted separately, so one person's vote counts for every need that it fits. */
   | { readonly kind: "each"; readonly of: readonly Need[] };
 
 /** The conditions on a vote besides who casts it. */
@@ -61,7 +61,7 @@ export interface Requirement {
   readonly tellPeople?: readonly string[];
   /** Groups whose members are all notified by direct message. */
   readonly tellGroups?: readonly GroupName[];
-  /** Tickets that the reason to ask must name, each of them. */
+  /** The request's reason must name each of these tickets. */
   readonly tickets?: readonly TicketRule[];
   /** Which eligible approvers are mentioned. The others are only named. Absent: `on-call`. */
   readonly ping?: Ping;
@@ -90,9 +90,9 @@ export type ApproverHours = readonly WeeklyWindow[];
 export interface StepUp {
   /** `auth_time` no older than this. */
   readonly maxAgeMs: number;
-  /** One of these as `acr`; empty asks for none. */
+  /** `acr` must be one of these. An empty list accepts any. */
   readonly acr: readonly string[];
-  /** All of these in `amr`; empty asks for none. */
+  /** `amr` must include all of these. */
   readonly amr: readonly string[];
   /** Set if combined rules require `acr` lists with no value in common, which no sign-in can meet. */
   readonly impossible?: true;
@@ -105,14 +105,14 @@ export const pings = ["none", "on-call", "all"] as const;
 type Ping = (typeof pings)[number];
 
 export interface TicketRule {
-  /** RE2 syntax; what it finds in the reason is the ticket's id. */
+  /** RE2 syntax. Its match in the reason is the ticket's id. */
   readonly pattern: string;
   readonly example: string;
   /** An https address with `{ticket}` in it; null shows the id alone. */
   readonly link: string | null;
 }
 
-/** Why a decision came out as it did: one node per rule or condition, in the policy's order. */
+/** Explains a decision, with one node per rule or condition, in the policy's order. */
 export interface Because {
   readonly rule: string;
   readonly says: string;
@@ -159,7 +159,7 @@ export type Decision =
 export interface GroupConfig {
   readonly name: GroupName;
   readonly members: readonly string[];
-  /** Slack user group's id or handle; its members count too, below the top tiers. */
+  /** The id or handle of a Slack user group. Its members count too, except for rules that require sign-in. */
   readonly slackUserGroup: string | null;
   /** Groups as the IdP names them, whose signed-in members count too. Absent: none. */
   readonly idpGroups?: readonly string[];
@@ -178,13 +178,13 @@ export interface Policy {
   readonly verbs: TraitsByVerb;
   readonly rules: readonly Rule[];
   readonly freezes: readonly Freeze[];
-  /** Who is in the groups is part of the policy: changing it changes who may. */
+  /** Group membership is part of the policy, because changing it changes who may do what. */
   readonly groups: readonly GroupConfig[];
-  /** Named days; rules and freezes hold the days that they name themselves. */
+  /** Named sets of days. Rules and freezes keep their own copy of the days that they name. */
   readonly calendars?: readonly Calendar[];
   /** Absent: nobody may run anything without its approvals. */
   readonly breakGlass?: BreakGlass;
-  /** `atLeast`: what an agent's change needs where the rules allow it at once. Absent: agents may do nothing. */
+  /** `atLeast` is the approval that an agent's change needs where the rules would need none. If absent, agents may do nothing. */
   readonly agents?: { readonly atLeast: Requirement };
   readonly defaults: {
     readonly expiresInMs: number;
@@ -202,7 +202,7 @@ export interface Rule {
     | { readonly kind: "approvals"; readonly requirement: Requirement };
   /** Names a rule that no longer counts where this one matches. */
   readonly replaces: string | null;
-  /** What goes beyond one of these where the rule matches is denied. */
+  /** Where the rule matches, a request that exceeds one of these limits is denied. */
   readonly limits?: Limits;
   /** Where the rule matches, a change is approved only together with its undo. */
   readonly undoIfWorse?: true;
@@ -210,7 +210,7 @@ export interface Rule {
 
 /** The limits of one request, counted over the objects that the rule matches. */
 export interface Limits {
-  /** Pods that any one object asks for afterwards. */
+  /** The most replicas that any one object may have afterwards. */
   readonly replicas?: number;
   readonly objects?: number;
   readonly namespaces?: number;
@@ -219,7 +219,7 @@ export interface Limits {
 
 export interface Freeze {
   readonly name: string;
-  /** What this freeze leaves out. Other freezes still hold there. */
+  /** Exceptions to this freeze. Other freezes still apply to them. */
   readonly except?: WindowScope;
   readonly match: Match;
   /** Absolute, in ms; weekly hours in a zone; or the days of calendars. */

@@ -7,7 +7,7 @@ import type { GateResult } from "../records/quality.ts";
 import type { PolicyRequester } from "./requester.ts";
 import type { RiskKind } from "./risk.ts";
 
-/** What is being decided: everything a rule may look at, and nothing else. */
+/** The input of a policy decision. It holds everything that a rule may check, and nothing else. */
 export interface Question {
   readonly verb: string;
   readonly verbKind: "read" | "change" | "own";
@@ -21,7 +21,7 @@ export interface Question {
    */
   readonly places: readonly Place[];
   readonly risks: readonly RiskKind[];
-  /** Those of `risks` that were not there before. Absent: all of them. */
+  /** The `risks` that the change introduces. If absent, all of them are new. */
   readonly newRisks?: readonly RiskKind[];
   /** The subset of `risks` known only from the catalogue of kinds. They restrict, and never allow. Absent: none. */
   readonly cataloguedRisks?: readonly RiskKind[];
@@ -29,13 +29,13 @@ export interface Question {
   readonly now: number;
   /** As the requester typed it. Absent if nobody was asked for one yet. */
   readonly reason?: string | null;
-  /** Of `breakglass`: the verb of the request that waits; absent where none is named. */
+  /** For `breakglass`: the verb of the waiting request. Absent if no request is named. */
   readonly waiting?: string;
-  /** Of a runbook or a schedule: each is decided too, and the strictest counts. */
+  /** The steps of a runbook or a schedule. Each is decided too, and the strictest result counts. */
   readonly steps?: readonly StepQuestion[];
-  /** What the plan does under the names of other verbs, or to objects that were typed. Only what restricts these counts. */
+  /** The plan's effects, expressed as other verbs or as changes to typed objects. Only restricting rules apply to these. */
   readonly implied?: readonly Implied[];
-  /** The verb that was typed, also where the bot chose another for it. Absent: `verb`, asked for a part of another answer. */
+  /** The verb that was typed, even if the bot chose another. Absent if `verb` is checked for a part of another answer. */
   readonly typed?: string;
   /** Set by `approvals`: rules that restrict this verb match too. */
   readonly intent?: string;
@@ -70,11 +70,11 @@ export interface StepQuestion
   > {
   /** Its name. */
   readonly step: string;
-  /** For a schedule: its first run time. Freezes are checked only for that time. */
+  /** The first run time of a schedule. Freezes are checked only for that time. */
   readonly at?: number;
-  /** Set if the plan does this although nobody asked for it: why it does, as the start of a sentence. */
+  /** Set if the plan does this without being asked. Holds the reason, as the start of a sentence. */
   readonly sideEffect?: string;
-  /** Of a side effect: the health of its own images. It never has that of the question. */
+  /** The health of a side effect's own images. A side effect never inherits the question's value. */
   readonly healthyMs?: NonNullable<Question["healthyMs"]>;
 }
 
@@ -98,7 +98,7 @@ export interface Place {
   readonly cluster: string;
   readonly environment: string;
   readonly namespace: string | null;
-  /** An outside system, by its name; absent for what is in a cluster itself. */
+  /** The name of an outside system. Absent for objects in a cluster. */
   readonly system?: string;
   /** The outside system that stores what is read. No rule needs to allow it, but a rule that denies it applies. */
   readonly keptIn?: string;
@@ -109,8 +109,8 @@ export interface Place {
   readonly labels: Readonly<Record<string, string>>;
   /** false: the object was not read, so it may have any labels. Absent: they are known, except for a scope. */
   readonly labelsKnown?: false;
-  /** What a plan does to it; absent for reads. */
+  /** The plan's operation on the object. Absent for reads. */
   readonly operation?: "create" | "update" | "delete";
-  /** How many pods the object asks for, before and after; absent for what has no such number. */
+  /** The object's replicas before and after. Absent for kinds without replicas. */
   readonly replicas?: { readonly before: number; readonly after: number };
 }

@@ -1,4 +1,4 @@
-// Describes another cluster that answers under an accepted name, in the same words wherever people meet it.
+// Describes a different cluster that answers under an accepted name, so that all messages use the same wording.
 import { acceptCommand } from "../files/accept-command.ts";
 import type { ClusterIdentities, ReplacedCluster } from "../records/cluster-identity.ts";
 
@@ -24,6 +24,6 @@ export function formatReplaced({ cluster, accepted, answered, knownAs }: Replace
   return knownAs === null ? what : `${what} It is the cluster ${knownAs}.`;
 }
 
-/** For when nobody can approve. */
+/** The command to use when nobody can approve. */
 export const acceptClusterCommand = ({ cluster, answered }: ReplacedCluster): string =>
   acceptCommand(`cluster ${cluster} ${answered}`);

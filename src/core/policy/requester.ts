@@ -6,7 +6,7 @@ export interface PolicyRequester {
   readonly userId: string;
   readonly groups: readonly GroupName[];
   readonly assurance: Assurance;
-  /** `issuer#sub` of the sign-in; absent or null for who is not linked. */
+  /** `issuer#sub` of the sign-in. Absent or null if the person is not linked. */
   readonly subject?: string | null;
   /** The schedules for which they are on call. Absent if unknown: restricting rules then match. */
   readonly onCall?: readonly string[];
@@ -14,10 +14,10 @@ export interface PolicyRequester {
   readonly unknownSchedules?: readonly string[];
   /** Groups whose membership is unknown. Allowing rules don't match them, and restricting rules do. */
   readonly unknownGroups?: readonly GroupName[];
-  /** Those of `groups` that are known too weakly for the top tiers. */
+  /** The `groups` that don't count for rules that require sign-in. */
   readonly weakGroups?: readonly GroupName[];
-  /** Those of `weakGroups` that a new sign-in may confirm, while the last one is outdated. */
+  /** While the sign-in is outdated, the `weakGroups` that a new sign-in may confirm. */
   readonly unconfirmedGroups?: readonly GroupName[];
-  /** The client id of the agent that asks for them; absent where they ask themselves. */
+  /** The client id of the agent that acts for the person. Absent if the person acts directly. */
   readonly agent?: string;
 }

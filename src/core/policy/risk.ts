@@ -64,7 +64,7 @@ export interface RiskFact {
   /** With `isKnown`: people see it as known, but rules about new risks still match it. */
   readonly countsAsNew?: true;
   /**
-   * Known about a custom resource from the catalogue of kinds. The catalogue grows, so such a fact can only make a
+   * The risk comes from the catalogue of custom resource kinds. The catalogue grows, so such a risk can only make a
    * decision stricter.
    */
   readonly catalogued?: boolean;

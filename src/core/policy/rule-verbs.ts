@@ -3,11 +3,11 @@
 
 const systemsWithOlderGrantRules: readonly string[] = ["dataos"];
 
-/** What a rule must have under `verbs` to allow the verbs of this system; null where naming the system is enough. */
+/** Returns the `verbs` that a rule must list to allow this system's verbs, or null if naming the system is enough. */
 const verbsToName = (system: string): string | null =>
   systemsWithOlderGrantRules.includes(system) ? `${system} *` : null;
 
-/** No rule from before the verbs has one that begins with the system's name and a space; `*` does not count. */
+/** Rules written before these verbs existed list no verb that begins with the system's name and a space. `*` does not count. */
 export function namesVerbsOf(system: string, verbs: readonly string[]): boolean {
   return verbsToName(system) === null || verbs.some((verb) => verb.startsWith(`${system} `));
 }

@@ -4,9 +4,9 @@ import type { Refusal } from "../refusal.ts";
 
 /** A person's identity in such a system. */
 export interface Member {
-  /** As the system's own calls take it; never a display name or an address. */
+  /** The id that the system's API takes, never a display name or an address. */
   readonly id: string;
-  /** For showing only. */
+  /** For display only. */
   readonly name: string;
 }
 
@@ -33,9 +33,9 @@ export interface AccessTarget {
   memberOf(person: Person): Promise<Member | Refusal>;
   /** Reads the membership from the system itself, never from a cache. Used to plan and to read back. */
   observe(member: Member, role: string): Promise<Membership | Refusal>;
-  /** Makes them a member; one who is one already stays one. Sent once: an `unknown` outcome is looked up by `observe`. */
+  /** Adds the member, unless they are one already. Sent once: `observe` resolves an `unknown` outcome. */
   add(member: Member, role: string, deadlineMs: number): Promise<MembershipOutcome>;
-  /** Takes the membership away; one who has none stays so. */
+  /** Removes the member. Does nothing if they are not one. */
   remove(member: Member, role: string, deadlineMs: number): Promise<MembershipOutcome>;
 }
 
@@ -59,7 +59,7 @@ export interface Membership {
 
 export type MembershipOutcome =
   | { readonly kind: "done" }
-  /** Surely not done. */
+  /** The change was certainly not made. */
   | { readonly kind: "refused"; readonly refusal: Refusal }
-  /** It may or may not have landed. */
+  /** The change may or may not have been made. */
   | { readonly kind: "unknown"; readonly says: string };

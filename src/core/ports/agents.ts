@@ -20,7 +20,7 @@ export interface Bearer {
 
 export interface AgentCall {
   readonly bearer: Bearer;
-  /** What the client calls itself; null where it does not say. */
+  /** The client's self-reported name, or null if it gives none. */
   readonly ownName: string | null;
 }
 
@@ -42,7 +42,7 @@ export interface PlanView {
   readonly state: RequestState;
   /** Stays false while the rest of its manifest is still to be requested. */
   readonly isOver: boolean;
-  /** It is done without having run. */
+  /** The request is done although nothing had to run. */
   readonly isAlreadyDone?: true;
   /**
    * The meaning of `done`. `whole`: everything was read back. `first-part`: a manifest's first stage was. `answer`: a
@@ -54,15 +54,15 @@ export interface PlanView {
   /** It was found by its key after its manifest was erased, so the new proposal may have held another manifest. */
   readonly isUncompared?: true;
   readonly title: string;
-  /** What it waits for, how it ended, or what was read back. */
+  /** The plan's status: what it waits for, how it ended, or what was read back. */
   readonly says: string;
   readonly agent: Agent;
   /** Redacted as in Slack. */
   readonly diff: string;
-  /** What it costs, and what it does not do. */
+  /** Notes on the change's cost and its limits. */
   readonly notes: readonly string[];
   readonly risks: readonly { readonly kind: string; readonly level: string; readonly says: string }[];
-  /** "2 of payments-leads or platform"; "" when nobody is waited for. */
+  /** "2 of payments-leads or platform", or "" if no approval is pending. */
   readonly needs: string;
   readonly canApprove: readonly string[];
   readonly votes: readonly { readonly name: string; readonly choice: string; readonly reason: string | null }[];
@@ -88,9 +88,9 @@ export interface AgentService {
   propose(call: AgentCall, proposal: Proposal): Promise<PlanView | Refusal>;
   /** Waits until the plan is over, for 30 s at most. A plan of another person or client does not exist. */
   plan(call: AgentCall, id: string, wait?: Wait): Promise<PlanView | Refusal>;
-  /** Only before it starts. Twice gives the same answer. */
+  /** Works only before execution starts. Idempotent. */
   withdraw(call: AgentCall, id: string, reason: string | null): Promise<PlanView | Refusal>;
-  /** Counts a call that needs nothing else of dispatch, such as one for a further page; null where it may go on. */
+  /** Counts a call that needs nothing else from dispatch, such as one for a further page. Returns null if it is allowed. */
   admit(call: AgentCall, scope: AgentScope): Promise<Refusal | null>;
 }
 

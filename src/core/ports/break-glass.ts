@@ -11,7 +11,7 @@ export interface BreakGlassOffer {
   readonly request: Request;
   /** What would run and what is skipped, built from the stored request. */
   readonly body: Message;
-  /** What must be typed besides the request's id. */
+  /** The text that must be typed in addition to the request's id. */
   readonly target: string;
   /** Bound to the person, request, version and digest. Valid for half an hour. */
   readonly token: string;
@@ -41,7 +41,7 @@ export interface BreakGlassPort {
   use(use: BreakGlassAttempt): Promise<BreakGlassResult | Refusal>;
   /** Adds a verdict to the oldest open review of the request; one per human. */
   review(id: RequestId, verdict: GivenVerdict): Promise<Review | Refusal>;
-  /** Open ones first, then those that were done last; at most `limit`. */
+  /** Returns at most `limit` reviews: open ones first, then the most recently finished. */
   reviews(limit: number): Promise<readonly Review[]>;
   reviewsOf(id: RequestId): Promise<readonly Review[]>;
 }

@@ -19,7 +19,7 @@ export type OpenBroker = (address: BrokerAddress) => Broker;
 /** After `unanswered` the call may have taken effect. After the other kinds it has not. */
 export type FailureKind = "unreachable" | "refused" | "nobody-listens" | "unanswered";
 
-/** Its message completes "it can't be asked: …", and holds no secret. */
+/** The message completes "it can't be asked: …", and holds no secret. */
 export class BrokerFailure extends Error {
   override readonly name = "BrokerFailure";
   readonly kind: FailureKind;
@@ -47,16 +47,22 @@ interface Route {
 }
 
 export interface Broker {
-  /** A work queue. One that exists stays as it is. The subject may hold `*`. */
+  /** Creates a work queue, unless it exists. The subject may contain `*`. */
   makeStream(route: Route, limits: StreamLimits): Promise<void>;
-  /** Stored, which is not yet carried out. Within the duplicate window, a second message with this id is dropped. */
+  /**
+   * Resolves when the message is stored, not when it is handled. Within the duplicate window, a second message with
+   * this id is dropped.
+   */
   publish(route: Route, id: string, text: string): Promise<"stored" | "duplicate">;
-  /** One at a time, in order, at least once: a message whose `take` rejects comes again. Ends with the signal or the connection. */
+  /**
+   * Delivers messages one at a time, in order, at least once. If `take` rejects, the message is redelivered. Ends with
+   * the signal or the connection.
+   */
   consume(stream: string, take: (text: string) => Promise<void>, signal: AbortSignal): Promise<void>;
   request(subject: string, text: string): Promise<string>;
-  /** Of several who answer on a subject, one gets each request. Ends with the signal or the connection. */
+  /** If several responders share a subject, one of them gets each request. Ends with the signal or the connection. */
   respond(subject: string, answer: (text: string) => Promise<string>, signal: AbortSignal): Promise<void>;
-  /** One that exists stays as it is. */
+  /** Creates the bucket, unless it exists. */
   makeBucket(bucket: string): Promise<void>;
   /** null also where there is no such bucket. */
   get(bucket: string, key: string): Promise<Entry | null>;
@@ -64,6 +70,6 @@ export interface Broker {
   set(bucket: string, key: string, after: Entry): Promise<boolean>;
   /** Returns the values of all keys that begin with `prefix` and a dot, never a partial list. */
   values(bucket: string, prefix: string): Promise<readonly string[]>;
-  /** Calls under way end first. A later call still works, and leaves no connection open. */
+  /** Waits for calls in progress. A later call still works, and leaves no connection open. */
   close(): Promise<void>;
 }

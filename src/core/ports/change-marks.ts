@@ -8,7 +8,7 @@ export interface ExecutedChange {
   readonly title: string;
   readonly startedAt: number;
   readonly endedAt: number;
-  /** Who asked, and who approved. */
+  /** The requester and the approvers. */
   readonly by: string;
   /** Clusters, namespaces and names of what was changed. */
   readonly places: readonly string[];

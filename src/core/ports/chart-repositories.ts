@@ -22,13 +22,13 @@ export interface ImageVersion {
 }
 
 export interface ChartSource {
-  /** As it is configured. Apps and charts name their repositories by it. */
+  /** The configured URL. Apps and charts identify their repositories by it. */
   readonly url?: string;
-  /** Whether the configuration lets this chart come from there. */
+  /** Whether the configuration allows this chart from this repository. */
   offers(name: string): boolean;
-  /** Downloads what has that version now. null: it has none, or none that the bot may see. */
+  /** Downloads the archive that has this version now. Returns null if there is none that the bot may see. */
   fetch(chart: ChartVersion, manifests: Manifests): Promise<ChartArchive | null | Refusal>;
-  /** Of an OCI registry: the labels and annotations of a container image in it. Empty if it has none, or they can't be read. */
+  /** For an OCI registry: returns a container image's labels and annotations. Empty if it has none, or they can't be read. */
   imageLabels?(image: ImageVersion): Promise<Readonly<Record<string, string>>>;
 }
 

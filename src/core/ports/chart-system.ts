@@ -5,7 +5,7 @@ import type { Systems } from "./systems.ts";
 
 export const chartSystem = "helm-repositories";
 
-/** Those from which the releases of this cluster may get charts, in the configuration's order. */
+/** Returns the repositories from which this cluster's releases may get charts, in the configuration's order. */
 export function chartRepositoriesFor(systems: Pick<Systems, "instances">, cluster: string): readonly ChartRepository[] {
   return systems
     .instances(chartSystem)

@@ -9,8 +9,8 @@ export interface Clock {
 
 /** A machine's clocks: the wall time, which can be set, and two that only move forward. */
 export interface MachineClock extends Clock {
-  /** In ms, since some moment; stands still while the machine is suspended. */
+  /** In ms since an arbitrary moment. It stops while the machine is suspended. */
   monotonic(): number;
-  /** In ms, since the machine's start; goes on while it is suspended, in steps of some hundredths of a second. */
+  /** In ms since the machine started, in steps of a few hundredths of a second. It continues while the machine is suspended. */
   uptime(): number;
 }

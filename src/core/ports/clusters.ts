@@ -64,11 +64,12 @@ export interface Cluster {
   kindOfManifest(apiVersion: string, kind: string): Promise<Kind | Refusal>;
 
   /**
-   * What matches the words among the resources given (`deployments.apps`, …) and the caller may list: from the watch caches for
-   * workloads, from the server otherwise. At most 50, exact names before prefixes. Refused when nothing of it may be listed.
+   * Finds objects of the given resources (`deployments.apps`, …) that match the words and that the caller may list.
+   * Workloads come from the watch caches, others from the server. Returns at most 50, exact names before prefixes.
+   * Refuses if the caller may list none of the resources.
    */
   find(query: TargetQuery, resources: readonly string[]): Promise<readonly ObjectRef[] | Refusal>;
-  /** Those that the caller may get. */
+  /** Lists the namespaces that the caller may get. */
   namespaces(): Promise<readonly string[] | Refusal>;
 
   /** One object, fresh from the server; null when there is none. Secret values are replaced before they leave the adapter. */
@@ -77,9 +78,9 @@ export interface Cluster {
    * Returns the public fields of the certificate in a Secret, or null if there is none. The private key is never read.
    */
   certificateIn(secret: Locator): Promise<PublicCertificate | null | Refusal>;
-  /** The documents of these kinds in the Secret of a Helm release, never Secrets; null when it holds no release. To compare, not to show. */
+  /** Returns the documents of these kinds from a Helm release's Secret, or null if it holds no release. Never returns Secrets. The result is for comparing, not for display. */
   helmManifestIn(secret: Locator, kinds: readonly string[]): Promise<string | null | Refusal>;
-  /** Its Helm releases. The code for them is loaded on first use. */
+  /** The cluster's Helm releases. The code for them is loaded on first use. */
   readonly helm: OpenHelm;
   /** A subresource such as `scale`, fresh. */
   readSub(object: Locator, subresource: string): Promise<KubeObject | null | Refusal>;
@@ -139,7 +140,7 @@ export interface Cluster {
   lookOver(scope: OverviewScope): Promise<Overview | null | Refusal>;
   /** From a watch that the first call starts. null while there is none, or the caller may not list them: then ask `list`. */
   watchedApps(kind: Kind, namespace: string | null): Promise<readonly AppRow[] | null>;
-  /** What the watches saw change in the last day, of what the caller may list. */
+  /** Returns the changes that the watches saw in the last day, limited to what the caller may list. */
   changes(query: ChangesQuery): Promise<SeenChanges | Refusal>;
   /**
    * Reports each change of a resource (`pods`, `jobs.batch`) in all namespaces, until the signal aborts. It watches with
@@ -147,7 +148,7 @@ export interface Cluster {
    */
   subscribe(resource: string, listener: ObjectListener, options: SubscribeOptions): Promise<void>;
 
-  /** The call as server-side dry run (dryRun=All, fieldValidation=Strict): what would be stored, or why not. */
+  /** Sends the call as a server-side dry run (dryRun=All, fieldValidation=Strict). Returns what would be stored, or a refusal. */
   preview(call: Call): Promise<KubeObject | null | Refusal>;
   /**
    * Redacts a value for people. Values of the Secrets that this caller's view has read or sent become tags, and so do
@@ -201,9 +202,9 @@ export interface ListQuery {
 export interface KubeList {
   readonly items: readonly KubeObject[];
   readonly resourceVersion: string;
-  /** How many more the server says there are beyond `limit`. */
+  /** How many more objects the server reports beyond `limit`. */
   readonly remaining: number;
-  /** What to ask for as `from` to go on; absent on the last page. Servers forget it after some minutes. */
+  /** Pass this as `from` to get the next page. Absent on the last page. It expires after a few minutes. */
   readonly next?: string;
 }
 
@@ -261,7 +262,7 @@ export interface TokenSpec {
 
 export interface IssuedToken {
   readonly token: string;
-  /** As the server says it, in ms. */
+  /** The expiry that the server reported, in ms. */
   readonly expiresAt: number;
   /** The server's address for a client and, below, its CA in PEM (null: the default CAs). */
   readonly server: string;
@@ -293,7 +294,7 @@ export interface Overview {
   readonly graceEndsAt?: number;
   /** Recent restarts, evictions and losses of readiness, also of pods that are ready or gone. Absent if there are none. */
   readonly pasts?: readonly PodPast[];
-  /** Of a workload: all of its pods. */
+  /** All pods of a workload. */
   readonly eachPod?: readonly PodSummary[];
   /** The namespaces in which Argo Rollouts runs pods. Never shown: the caller may not see them all. */
   readonly rolloutNamespaces?: readonly string[];
@@ -344,7 +345,7 @@ export interface UnhealthyPod {
   readonly sinceMs: number;
   /** How a container that is not ready last ended, as `OOMKilled 137`. */
   readonly lastEnd?: string;
-  /** It has failed for good, as an evicted pod has. */
+  /** The pod has failed permanently, like an evicted pod. */
   readonly hasEnded?: true;
 }
 
@@ -359,7 +360,7 @@ export interface WriteOptions {
 }
 
 export type WriteOutcome =
-  /** `stored` is what the server says it stored (null for a finished deletion). */
+  /** `stored` is the object that the server returned, or null for a finished deletion. */
   | { readonly kind: "written"; readonly stored: KubeObject | null; readonly auditId: string | null }
   /** The guard failed: somebody wrote in between. Nothing was written. */
   | { readonly kind: "stale"; readonly says: string }

@@ -1,4 +1,4 @@
-// The port for approved changes in systems besides Kubernetes.
+// The port for approved changes in systems other than Kubernetes.
 // Each change is sent once, and looked up if the answer was lost.
 
 import type { TemporaryThing } from "../records/access.ts";
@@ -19,7 +19,7 @@ export interface EffectSystem {
    * The clusters that it covers. Rules and freezes for these clusters and their environments apply to its changes too.
    */
   readonly clusters: readonly string[];
-  /** One change as it is to be made, or null where the system has no effect of that name. */
+  /** Prepares one change. Returns null if the system has no effect of that name. */
   open(change: EffectChange, key: EffectKey): Effect | null;
   /** Lists what approved requests created there and expires by itself, for `temp`. Absent: nothing expires. */
   temporary?(): Promise<readonly TemporaryThing[] | Refusal>;
@@ -30,7 +30,7 @@ export type EffectsOf = Pick<EffectSystem, "open" | "temporary">;
 
 export const noEffects: Effects = { get: () => null };
 
-/** The effect that nothing can read back: its `look` always says `undone`, and the recorded answer is its end. */
+/** The one effect that can't be read back. Its `look` always returns `undone`, so the recorded answer is its result. */
 export const httpCall = "call";
 
 export const isOnlyAnswered = (change: Change): boolean => change.kind === "effect" && change.effect === httpCall;
@@ -42,7 +42,7 @@ export const notReadBack = "What it changed was not read back.";
 export type EffectKey = string;
 
 interface AfterSending {
-  /** What was recorded of the answer to `send`. It outlives the process. */
+  /** The recorded answer to `send`. It survives a restart. */
   readonly says: string;
   readonly clock: Clock;
 }
@@ -64,23 +64,20 @@ export interface Effect {
    * Absent: never.
    */
   isMoving?(): Promise<boolean>;
-  /**
-   * Ends a temporary effect early. Its `look` says `undone` while the effect is in force. Sending it twice does no
-   * harm.
-   */
+  /** Ends a temporary effect early. Its `look` returns `undone` while the effect is in force. Sending it twice does no harm. */
   readonly ending?: Pick<Effect, "look" | "send">;
 }
 
 /**
- * `undone`: as it was at approval. `done`: as planned. `stays`: already so by other means, so nothing is sent; the
- * object form says why. `other`: a state that nobody approved.
+ * `undone`: unchanged since approval. `done`: as planned. `stays`: already reached by other means, so nothing is sent;
+ * the object form gives the reason. `other`: a state that nobody approved.
  */
 export type EffectState = "undone" | "done" | "stays" | "other" | { readonly stays: string };
 
 export type SendOutcome =
-  /** `says`: what it answered, redacted, for the step's record. */
+  /** `says` is the system's redacted answer, for the step's record. */
   | { readonly kind: "done"; readonly says?: string }
-  /** Surely not done. */
+  /** The change was certainly not made. */
   | { readonly kind: "refused"; readonly refusal: Refusal }
-  /** It may or may not have landed. */
+  /** The change may or may not have been made. */
   | { readonly kind: "unknown"; readonly says: string };

@@ -11,7 +11,7 @@ export type FreezesNow = () => Promise<FreezesSnapshot>;
 export interface Freezes {
   /** Refuses with `freezes-unknown` when the list cannot be read or is too old. */
   set(): Promise<readonly StoredFreeze[] | Refusal>;
-  /** The window of a calendar of the policy that is in force at that moment, or the next one; refused by name. */
+  /** Returns the current or next window of one of the policy's calendars. Refuses an unknown name. */
   calendar(name: string, now: number): CalendarWindow | Refusal;
   /**
    * Lists the freezes from the configuration and from chat: those in force first, then by their next start. Ended ones
@@ -29,23 +29,23 @@ export interface FreezeQuery {
 
 export interface FreezeTimes {
   readonly name: string;
-  /** What it is about, in words. */
+  /** A description of what is frozen. */
   readonly scope: string;
   readonly reason: string;
-  /** null for one of the configuration. */
+  /** null for a freeze from the configuration. */
   readonly by: { readonly userId: string; readonly name: string } | null;
   readonly inForce: boolean;
   /** No configured cluster has its name or environment any more, so it stops nothing. */
   readonly hasNoCluster?: true;
   /** When it begins next; null while it is in force. */
   readonly begins: number | null;
-  /** When it ends: now, or after that beginning. */
+  /** The end of the current window, or else of the next one. */
   readonly ends: number | null;
   /** IANA zone that its times are written in; UTC where it has none of its own. */
   readonly zone: string;
   /** The individual windows of a calendar freeze. Empty for other freezes. */
   readonly windows: readonly { readonly from: number; readonly until: number }[];
-  /** The verbs that it stops there; absent where nothing was asked about. */
+  /** The verbs that it blocks at the target. Absent if no target was given. */
   readonly stops?: readonly string[];
 }
 

@@ -10,7 +10,10 @@ export interface Gauge {
    * refusal is about the server, and asking again may help.
    */
   values(query: string, atMs: number): Promise<readonly number[] | Refusal>;
-  /** The requests that a workload answered in that time. null without data, or if the server says that some is missing. */
+  /**
+   * Counts the requests that a workload answered in that time. Returns null without data, or if the server reports
+   * partial data.
+   */
   served(workload: ObjectRef, range: TimeRange): Promise<Served | null | Refusal>;
   /** A workload's requests over time, around a change. null without data from before it. */
   traffic(workload: ObjectRef, query: TrafficQuery): Promise<Traffic | null | Refusal>;
@@ -64,9 +67,9 @@ export interface TrafficPoint extends Requests {
 /** Oldest first. A step without data has no point. */
 export interface Traffic extends BeforeAndAfter<readonly TrafficPoint[]> {
   readonly stepMs: number;
-  /** Each point is a mean over so long before it, which the scrape interval decides. */
+  /** Each point is the mean over this long before it. The scrape interval sets the length. */
   readonly spanMs: number;
-  /** With the scrapes that came just after the change, and mostly tell of the time before it. null where scrapes are frequent. */
+  /** Includes the scrapes just after the change, which mostly reflect the time before it. null if scrapes are frequent. */
   readonly across: Requests | null;
   /** The part of `after` that the revisions from before served. null where the metrics show no new revision. */
   readonly ofOldPods: readonly TrafficPoint[] | null;

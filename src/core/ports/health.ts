@@ -23,7 +23,7 @@ export interface ComponentHealth {
   readonly kind: ComponentKind;
   /** The cluster's name; "" for the other kinds. */
   readonly name: string;
-  /** What people call it: `The store`, `Cluster production`. */
+  /** The display name: `The store`, `Cluster production`. */
   readonly title: string;
   /** Whether it blocks changes now. A cluster blocks only its own. */
   readonly stops: boolean;

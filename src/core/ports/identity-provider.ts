@@ -28,7 +28,7 @@ export interface SignInDemands {
 export interface Authentication {
   readonly issuer: string;
   readonly subject: string;
-  /** `auth_time` in ms, where the provider tells; null where it does not. */
+  /** `auth_time` in ms, or null if the provider does not report it. */
   readonly authenticatedAt: number | null;
   /** The authentication strength, from `acr` or Entra ID's `acrs`. If it meets the demand, it is the demanded value. */
   readonly acr: string | null;
@@ -37,7 +37,7 @@ export interface Authentication {
   readonly claims: Readonly<Record<string, string>>;
   /** The configured groups claim; empty where there is none. */
   readonly groups: readonly string[];
-  /** For showing on the consent page only. */
+  /** Only for display on the consent page. */
   readonly name: string;
   /** Slack's own claims, when the provider is Slack: `https://slack.com/team_id`, `https://slack.com/user_id`. */
   readonly slack: { readonly teamId: string; readonly userId: string } | null;
@@ -45,7 +45,7 @@ export interface Authentication {
   readonly refreshToken?: string;
 }
 
-/** What the last sign-in or renewal said about a person. */
+/** A person's data from the last sign-in or renewal. */
 export type LastKnown = Pick<Authentication, "subject" | "claims" | "groups">;
 
 /** `says` holds no token and none of the provider's text. */
@@ -82,7 +82,7 @@ export interface IdentityProvider {
     redirectUri: string,
     demands: SignInDemands,
   ): Promise<Authentication | Refusal>;
-  /** Reads the current claims and groups. It says nothing about when or how the person signed in. */
+  /** Reads the current claims and groups. The result does not show when or how the person signed in. */
   renew(refreshToken: string, known: LastKnown): Promise<Renewal>;
   /** RFC 7009. False if the provider has no such endpoint or did not take the token. Never rejects. */
   revoke(refreshToken: string): Promise<boolean>;

@@ -47,6 +47,6 @@ export interface GroupMembershipStatus {
   readonly group: GroupName;
   /** "by the configuration", "by Slack's user group @platform", "by “sre” of Example Corp sign-in", "through platform" */
   readonly from: readonly string[];
-  /** `weak`: too weak for the top tiers. `lapsed`: too old to give anything. */
+  /** `weak` does not count for rules that require sign-in. `lapsed` is too old to give any right. */
   readonly is: "sure" | "weak" | "lapsed";
 }

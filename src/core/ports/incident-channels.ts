@@ -1,7 +1,7 @@
 // The ports for incident channels in Slack: creating and setting them up, and receiving their events.
 import type { Refusal } from "../refusal.ts";
 
-/** Slack asks to wait, or did not answer. The same call can be made again. */
+/** Thrown when Slack rate-limits a call or does not answer. The call can be retried. */
 export class TryLater extends Error {
   override readonly name = "TryLater";
   readonly afterMs: number;
@@ -17,7 +17,7 @@ export interface ChatMessage {
   readonly ts: string;
   /** null for a bot or a webhook. */
   readonly userId: string | null;
-  /** Plain text. Of a message that has only blocks or attachments, their text. */
+  /** Plain text. For a message that has only blocks or attachments, it is their text. */
   readonly text: string;
   /** The kinds of credentials that the text held before it was redacted. */
   readonly credentials?: readonly string[];
@@ -50,9 +50,9 @@ export interface IncidentChannels {
   archive(channelId: string): Promise<Refusal | null>;
   /** `gone`: it was deleted, or it is private and the bot was removed. */
   state(channelId: string): Promise<"open" | "archived" | "gone" | Refusal>;
-  /** As of now, without the bot. */
+  /** Returns the current members, without the bot. */
   members(channelId: string): Promise<readonly string[] | Refusal>;
-  /** A reply in a thread too; null where it is deleted. */
+  /** Also finds a reply in a thread. Returns null if the message was deleted. */
   message(channelId: string, ts: string): Promise<ChatMessage | null | Refusal>;
   /** Creates the channel's own canvas, or replaces all its text. */
   writeCanvas(channelId: string, markdown: string): Promise<Refusal | null>;
@@ -60,7 +60,10 @@ export interface IncidentChannels {
   readCanvas(channelId: string): Promise<string | null | Refusal>;
 }
 
-/** What somebody other than the bot did in a channel. Events come twice and out of order: `at` is Slack's time of the event, in ms. */
+/**
+ * An event in a channel, caused by somebody other than the bot. Events can come twice and out of order. `at` is Slack's
+ * time of the event, in ms.
+ */
 export type ChatEvent = { readonly channelId: string; readonly at: number } & (
   | { readonly kind: "joined" | "left"; readonly userId: string }
   /** Somebody reacted with 📌. */

@@ -37,7 +37,7 @@ export interface JobsOptions {
   readonly runner: string;
   /** No other process can be running this store's jobs, so any claim that exists at start-up is stale. */
   readonly isAlone: boolean;
-  /** Called whenever the reason changes for which a job at the head of a queue waits. */
+  /** Called whenever the job at the head of a queue gets a new reason to wait. */
   readonly waits?: (job: Job, behind: JobWaitReason) => Promise<void>;
 }
 
@@ -51,7 +51,7 @@ export interface Jobs {
   standing(): Promise<JobsStatus>;
   /** Returns the state of the queue. Without one, or while it is down, due jobs are found in the store. */
   queue(): QueueState;
-  /** Takes nothing new, aborts the handlers' signal, and resolves when those under way have ended. */
+  /** Accepts no new jobs, aborts the handlers' signal, and resolves when the running jobs have ended. */
   stop(): Promise<void>;
 }
 

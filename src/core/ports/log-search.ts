@@ -10,11 +10,11 @@ export interface LogSearchQuery {
   readonly text: string;
   /** This level or a more severe one. */
   readonly level: LogLevel | null;
-  /** null: all that the server keeps. An empty one is refused. */
+  /** null searches all namespaces on the server. An empty string is refused. */
   readonly namespace: string | null;
   /** null where the server has no cluster label. */
   readonly cluster: ClusterMatcher | null;
-  /** A pattern of whole pod names, of `podsOf` in src/kubernetes/pod-names.ts; null: all. */
+  /** A pattern for whole pod names, from `podsOf` in src/kubernetes/pod-names.ts. null matches all pods. */
   readonly pods: string | null;
   readonly fromMs: number;
   /** The exclusive end of the time range. */
@@ -25,13 +25,13 @@ export interface LogLine {
   readonly atMs: number;
   readonly namespace: string;
   readonly pod: string;
-  /** As it was written, colours and all. */
+  /** The raw line, including colour codes. */
   readonly text: string;
 }
 
 export interface LogPattern {
   readonly count: number;
-  /** A line with placeholders for what differs: `<N>`. */
+  /** A line with placeholders, such as `<N>`, for the parts that vary. */
   readonly text: string;
 }
 
@@ -39,7 +39,7 @@ export interface LogPattern {
 export interface LogSearchResult<Of> {
   readonly found: Of;
   readonly warnings: readonly string[];
-  /** What the server's way of searching can miss, although nothing went wrong. */
+  /** Describes what this server's search can miss even when it succeeds. */
   readonly notes?: readonly string[];
 }
 

@@ -5,7 +5,7 @@ import type { Refusal } from "../refusal.ts";
 import type { YamlNode } from "./yaml-outline.ts";
 
 export interface ManifestDocument {
-  /** From 1, and the line where it starts. */
+  /** The document's number, counted from 1, and its first line. */
   readonly index: number;
   readonly line: number;
   readonly content: JsonObject;
@@ -25,9 +25,9 @@ export type ManifestReadMode = "objects" | "maps";
 
 export interface Manifests {
   /**
-   * The documents of a YAML or JSON text, as JSON, read as kubectl reads them. Refuses what kubectl refuses, what the API server
-   * takes otherwise (a key with two values), integers that would be rounded, aliases, depth and size beyond the limits, and what
-   * takes too long; with line and path. `List` kinds are taken apart. The same text twice gives the same documents.
+   * Parses a YAML or JSON text into JSON documents, as kubectl does, and expands `List` kinds. Refuses, with line and
+   * path: what kubectl refuses, duplicate keys, integers that would be rounded, aliases, and input that is too deep,
+   * too large or too slow. The same text always gives the same documents.
    */
   read(text: string, as?: ManifestReadMode): Promise<readonly ManifestDocument[] | Refusal>;
   /**
@@ -35,6 +35,9 @@ export interface Manifests {
    * of that index; null for one that is not written there.
    */
   linesOf(text: string, index: number, fields: readonly string[]): Promise<readonly (number | null)[]>;
-  /** Where each value of each document stands. null if the text is no YAML. Refuses what is too large or too slow. */
+  /**
+   * Returns the position of each value in each document, or null if the text is not YAML. Refuses text that is too
+   * large or too slow.
+   */
   outline(text: string): Promise<readonly YamlNode[] | null | Refusal>;
 }

@@ -6,7 +6,7 @@ export type ObjectEvent =
   | { readonly type: "put" | "removed"; readonly object: KubeObject }
   /** A list has ended, at the start or after a lost watch. Deletions before it may have been missed. */
   | { readonly type: "listed" }
-  /** Nothing more comes until `listed`: the cluster lacks the kind, or the bot may not watch it. */
+  /** No more events come until `listed`: the cluster lacks the kind, or the bot may not watch it. */
   | { readonly type: "unavailable"; readonly reason: "no-kind" | "forbidden" };
 
 /** Called for every change, so it must be cheap. It must not throw, and must not keep the object. */
@@ -14,6 +14,6 @@ export type ObjectListener = (event: ObjectEvent) => void;
 
 export interface SubscribeOptions {
   readonly signal: AbortSignal;
-  /** Begins with a `put` for each object that exists, which takes a watch of its own for the objects' metadata. */
+  /** Begins with a `put` for each existing object. This needs a separate watch for the objects' metadata. */
   readonly withExisting?: true;
 }

@@ -7,17 +7,17 @@ export interface Shift {
   readonly userId: string | null;
   /** The schedule provider's name for them. For display only. */
   readonly label: string;
-  /** First moment, in ms. */
+  /** The start, inclusive, in ms. */
   readonly from: number;
-  /** First moment after it, in ms. */
+  /** The end, exclusive, in ms. */
   readonly until: number;
 }
 
 /** Who is on a schedule now, and who begins next. */
 export interface OnCallShifts {
-  /** Several where shifts overlap, none in a gap. */
+  /** The current shifts: several if they overlap, none during a gap. */
   readonly now: readonly Shift[];
-  /** Those that begin next, all at one moment; empty when nothing is known to begin. */
+  /** The shifts that begin next, all at the same time. Empty if none is known. */
   readonly next: readonly Shift[];
 }
 
@@ -34,10 +34,10 @@ export interface OnCall {
 /** The provider of one schedule: a rotation in the configuration, a calendar or an on-call service. */
 export interface ShiftSource {
   /**
-   * Every shift that overlaps the time, in any order; its ends may be cut to it. Refuses with `schedule-unknown` when that
-   * cannot be known. Never throws, never takes longer than its own time limit; asking twice changes nothing.
+   * Returns every shift that overlaps the range, in any order and possibly clipped to it. Refuses with
+   * `schedule-unknown` if the shifts can't be read. It never throws, keeps to its own timeout, and is safe to repeat.
    */
   between(from: number, until: number): Promise<readonly Shift[] | Refusal>;
-  /** What its last answer may have misread, each a sentence for the admin. */
+  /** Sentences for the admin about what the last answer may have misread. */
   warnings?(): readonly string[];
 }

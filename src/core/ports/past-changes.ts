@@ -19,12 +19,12 @@ export interface PastChange {
 export type HeldField = Pick<TemporaryChange, "object" | "field" | "before" | "during">;
 
 export interface PastChanges {
-  /** Requests that wrote all their changes, newest first. `object` is a full name. */
+  /** Lists the requests that wrote all their changes, newest first. `object` is a full name. */
   of(object: string): Promise<readonly PastChange[]>;
   /** The `credit` of this request; empty where it is not known. */
   creditOf(request: string): Promise<string>;
   held(): Promise<readonly HeldField[]>;
 }
 
-/** Where there is no store. */
+/** For callers without a store. */
 export const noPastChanges: PastChanges = { of: async () => [], creditOf: async () => "", held: async () => [] };

@@ -6,7 +6,7 @@ import type { Refusal } from "../refusal.ts";
 export interface Member extends PersonRef {
   /** Only an outdated sign-in confirms the membership, so it gives no rights. */
   readonly isLapsed?: true;
-  /** Other ids of the same human, as a person has them: what they did under one of these is theirs. */
+  /** Other ids of the same human, as in `Person`. Actions under any of these ids count as theirs. */
   readonly alsoKnownAs?: readonly HumanId[];
 }
 
@@ -17,8 +17,8 @@ export interface People {
    */
   person(userId: string): Promise<Person | Refusal>;
   /**
-   * Members of a group that could vote now, and those who could once they have signed in anew. Refuses with `identity-unknown`
-   * when that cannot be known.
+   * Lists the group's members who could vote now, or after signing in again. Refuses with `identity-unknown` if they
+   * can't be looked up.
    */
   members(group: GroupName): Promise<readonly Member[] | Refusal>;
   /**
@@ -30,7 +30,10 @@ export interface People {
   forget?(userIds: readonly string[], groups: readonly GroupName[]): void;
   /** The id of a channel by its name or id; refuses when the bot sees none. Absent where channels are not looked up. */
   channelId?(nameOrId: string): Promise<string | Refusal>;
-  /** Refuses with `shared-channel` where other organisations read along, `identity-unknown` if that can't be known. */
+  /**
+   * Refuses with `shared-channel` if other organisations can read the channel, and with `identity-unknown` if that
+   * can't be checked.
+   */
   channel(channelId: string, maxAgeMs?: number): Promise<Channel | Refusal>;
   /** Reads all channels that the bot is in at once, so that `channel` needs no call for them. Never rejects. */
   loadChannels?(): Promise<void>;
@@ -39,7 +42,7 @@ export interface People {
 export interface Channel {
   readonly name: string;
   readonly isDirect: boolean;
-  /** The bot created it. No other channel can be an incident's, whatever it is called. */
+  /** The bot created the channel. Only such a channel can belong to an incident, whatever its name. */
   readonly isOurs?: true;
   /** Why the bot can't post there. */
   readonly closed?: "archived" | "not-a-member";

@@ -4,7 +4,7 @@ import type { Refusal } from "../refusal.ts";
 import type { SendOutcome } from "./effects.ts";
 
 export interface Pipelines {
-  /** Asked of the system each time. null: it can't be known, or the repository is not configured here. */
+  /** Queries the system each time. Returns null if the result is unknown, or the repository is not configured. */
   result(wanted: CiCondition, commit: Commit | undefined): Promise<CiResult | null>;
   /** null where no environment is protected. */
   readonly gate: Gate | null;
@@ -24,7 +24,7 @@ export interface Gate {
    * others.
    */
   waiting(repository: string, run?: number): Promise<readonly (WaitingDeployment | Refusal)[]>;
-  /** Sends nothing if this very deployment no longer waits. */
+  /** Sends nothing if this deployment is no longer waiting. */
   reject(deployment: WaitingDeployment, why: string): Promise<SendOutcome>;
 }
 

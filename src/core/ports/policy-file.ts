@@ -28,13 +28,13 @@ export interface ClusterChangeText {
 export interface PolicyFile {
   inForce(): PolicyInForce;
   /**
-   * The policy of the file as it is on disk now. Refuses with `policy-unreadable` when the file cannot be read or is wrong, with
-   * its errors and their lines: it is taken whole or not at all. Reading it changes nothing.
+   * Reads the policy from the file on disk, and changes nothing. Refuses with `policy-unreadable`, listing errors and
+   * lines, if the file is unreadable or invalid. A file is never used in part.
    */
   offered(): Promise<PolicyText | Refusal>;
   /** Whether a source that an earlier version planned means the same as this policy. */
   isSame(source: JsonObject, policy: PolicyText): boolean;
-  /** Asks each cluster who it is, and returns the names under which another one than the accepted has answered. */
+  /** Checks each cluster's identity, and returns the names under which a different cluster than the accepted one answered. */
   replacedClusters(): Promise<readonly ReplacedCluster[]>;
   /** What each cluster would keep and lose if this policy and these clusters were accepted. */
   clusterChanges(policy: PolicyText, replaced: readonly ReplacedCluster[]): Promise<readonly ClusterChangeText[]>;

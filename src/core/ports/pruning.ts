@@ -2,7 +2,7 @@
 import type { RequestId } from "../ids.ts";
 import type { RequestState } from "../records/request.ts";
 
-/** What is left of a request whose document was pruned. */
+/** The remains of a request whose document was pruned. */
 export interface PrunedRequest {
   readonly id: RequestId;
   readonly verb: string;
@@ -16,7 +16,7 @@ export interface PrunedRequest {
   readonly archive: string | null;
 }
 
-/** A request that is over, with its document as it is stored. */
+/** A finished request, with its stored document. */
 export interface OldRequest {
   readonly id: RequestId;
   readonly createdAt: number;
@@ -24,14 +24,14 @@ export interface OldRequest {
 }
 
 export interface PrunedRequestReads {
-  /** null for one that has its document, and for one that never was. */
+  /** Returns null if the request still has its document, or never existed. */
   pruned(id: RequestId): Promise<PrunedRequest | null>;
-  /** Those of them that still have their document. */
+  /** Returns those of the requests that still have their document. */
   standing(ids: readonly RequestId[]): Promise<ReadonlySet<RequestId>>;
   /** Returns ended requests that nothing active refers to, oldest first. */
   over(filter: {
     readonly createdBefore: number;
-    /** Where to go on, or null. */
+    /** The cursor of the next page, or null. */
     readonly after: Pick<OldRequest, "createdAt" | "id"> | null;
     readonly limit: number;
   }): Promise<readonly OldRequest[]>;
@@ -59,9 +59,9 @@ export interface OldIncident {
 }
 
 export interface LeftoverReads {
-  /** Over, or last touched, before that time. */
+  /** Counts the rows that ended, or were last changed, before that time. */
   count(before: number): Promise<Leftovers>;
-  /** Those that `count` counts, one at a time. */
+  /** Returns the incidents that `count` counts, one at a time. */
   incidents(before: number): AsyncIterable<OldIncident>;
 }
 

@@ -13,11 +13,11 @@ export interface Workers {
 export interface Load {
   readonly running: number;
   readonly queued: number;
-  /** Of those that are queued now. */
+  /** The longest wait among the queued queries. */
   readonly longestWaitMs: number;
-  /** What all queries have reserved. */
+  /** The memory that all queries have reserved. */
   readonly memoryBytes: number;
-  /** Those that the coordinator can give work to. null: the engine does not tell. */
+  /** The workers to which the coordinator can give work. null if the engine does not report them. */
   readonly activeWorkers: number | null;
 }
 

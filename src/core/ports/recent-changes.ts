@@ -22,7 +22,7 @@ export const recentChangeKinds = [
   "uncordoned",
   "not-ready",
   "ready",
-  /** Of Helm; `to` is the release's revision. */
+  /** A Helm release. `to` is its revision. */
   "deployed",
   "failed",
   "uninstalled",
@@ -30,7 +30,7 @@ export const recentChangeKinds = [
 export type RecentChangeKind = (typeof recentChangeKinds)[number];
 
 export interface ChangedObject {
-  /** As manifests say it; `HelmRelease` for what Helm keeps in Secrets or ConfigMaps. */
+  /** The kind as in manifests. `HelmRelease` stands for Helm's release data in Secrets or ConfigMaps. */
   readonly kind: string;
   /** "" for kinds that are in no namespace. */
   readonly namespace: string;
@@ -46,7 +46,7 @@ export interface RecentChange extends ChangedObject {
   readonly firstAt: number;
   /** How often it happened from `firstAt` to `at`. Repeated writes count as one change. */
   readonly times: number;
-  /** The field manager that the object names; null where it does not tell. */
+  /** The field manager that the object names, or null if it names none. */
   readonly by: string | null;
   /** The bot's own request, where the object names it. */
   readonly request: string | null;
@@ -60,7 +60,7 @@ export interface WriteDetails {
   readonly fieldCount: number;
   /** false: these are the fields that the manager owns, and it changed at least one of them. */
   readonly isExact: boolean;
-  /** It was made before the bot began to watch, and is the last one that the object shows. */
+  /** The change predates the bot's watch, and is the last one that the object's metadata shows. */
   readonly isFound: boolean;
   /** The latest time in the object's managedFields, in ms. */
   readonly writtenAt: number;
@@ -73,9 +73,9 @@ export interface ChangesQuery {
   readonly since: number;
   /** null: the whole cluster. */
   readonly namespace: string | null;
-  /** Only of these objects; absent: of all. */
+  /** Limits the result to these objects. */
   readonly about?: readonly ChangedObject[];
-  /** Instead of the changes: each single write that no well-known controller made. These do not outlive a restart. */
+  /** Returns each write that no well-known controller made, instead of the changes. Writes are lost in a restart. */
   readonly writes?: true;
 }
 

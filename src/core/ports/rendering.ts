@@ -6,7 +6,7 @@ import type { Refusal } from "../refusal.ts";
 export interface RenderedApp {
   /** An Application, a Kustomization or a HelmRelease. */
   readonly object: KubeObject;
-  /** What a Flux app refers to: its source, and the ConfigMaps of its values and variables. */
+  /** The objects that a Flux app refers to: its source, and the ConfigMaps of its values and variables. */
   readonly related: readonly KubeObject[];
   /** The names of those ConfigMaps that surely don't exist. An optional one that is in neither list counts as unreadable. */
   readonly absent?: readonly string[];
@@ -26,19 +26,22 @@ export interface RenderJob {
   readonly trees: readonly [Tree, ...Tree[]];
   /** Texts that replace files of the first tree, by their paths. The tree itself stays as it is. */
   readonly edited?: ReadonlyMap<string, string>;
-  /** Charts can ask for these. */
+  /** Cluster facts that charts can query. */
   readonly cluster: { readonly name: string; readonly version: string; readonly apiVersions: readonly string[] };
 }
 
 /** A file or a folder of the first tree that a render reads. */
 export interface RenderInput {
   readonly path: string;
-  /** `folder`: every file in it counts, also a new one. `defaults`: a chart's own values.yaml. */
+  /** `folder`: every file in it counts, even a new one. `defaults`: a chart's own values.yaml. */
   readonly role: "manifest" | "kustomization" | "patch" | "values" | "defaults" | "folder" | "other";
 }
 
 export interface Renderer {
-  /** Runs no program. The narrowest comes first: the app's own overlay before a base, a later values file before an earlier one. */
+  /**
+   * Lists the input files without running a program. The most specific comes first: the app's overlay before a base,
+   * and a later values file before an earlier one.
+   */
   inputs(job: RenderJob): Promise<readonly RenderInput[] | Refusal>;
   /** The objects as the files give them, with the namespace that the app would give them. They may hold secrets. */
   render(job: RenderJob): Promise<readonly KubeObject[] | Refusal>;

@@ -15,16 +15,19 @@ import type { RequestFilter } from "./store.ts";
 
 export interface Requests {
   get(id: RequestId): Promise<Request | null>;
-  /** What is left of one whose document was pruned; null for any other. */
+  /** Returns the remains of a pruned request, or null for any other. */
   pruned(id: RequestId): Promise<PrunedRequest | null>;
   list(filter: RequestFilter): Promise<readonly Request[]>;
   /** Returns which approvals are missing, and who could give them now: of the required groups, and `reader`. */
   standing(request: Request, reader?: Person): Promise<ApprovalStatus | Refusal>;
-  /** Whether the change helped, in the words that `reader` may read. null while there is no verdict. */
+  /** Returns whether the change helped, with only the details that `reader` may see. null while there is no verdict. */
   verdict(request: Request, reader: Person): Promise<string | null>;
-  /** Calls approvers again, and returns whom. Recorded. Only the requester can, and only once. */
+  /** Notifies the approvers again, and returns them. It is audited. Only the requester can do it, and only once. */
   remind(request: Request, by: Person): Promise<readonly PersonRef[] | Refusal>;
-  /** Takes the request back before it starts, or ends its watching. Recorded; doing it twice refuses with `request-over`. */
+  /**
+   * Withdraws the request before it starts, or stops watching its result. It is audited. A second call refuses with
+   * `request-over`.
+   */
   cancel(id: RequestId, by: Person, reason: string | null): Promise<Request | Refusal>;
   halted(which: HaltSetting): Promise<Halt | null>;
 }
@@ -52,7 +55,7 @@ export interface SimulatedCommand {
   readonly gains: string | null;
   /** As kubectl names it: the question is about any object of this kind in the target's place. */
   readonly kind?: string;
-  /** Of `breakglass`: the verb of the request that waits. */
+  /** For `breakglass`: the verb of the waiting request. */
   readonly waiting?: string;
 }
 
@@ -84,7 +87,7 @@ export interface AuditView {
   /** Returns what people did, one sentence each. A request id alone returns that request's whole history. */
   /** With `kept` where the search went through all that there is, and that is less than was asked for. */
   search(question: AuditQuestion): Promise<AuditAnswer & { readonly kept?: KeptSince }>;
-  /** Verifies the whole log and its checkpoints; a sentence and the counts. */
+  /** Verifies the whole log and its checkpoints. Returns a sentence and the counts. */
   verify(): Promise<{ readonly ok: boolean; readonly says: string; readonly records: number }>;
 }
 
@@ -119,7 +122,7 @@ export type AuditAnswer =
       readonly isMore: boolean;
       /** How far back the search went, if there were too many records. null if it covered all. */
       readonly lookedBackTo: number | null;
-      /** Of several requests that were named: those that no record is about. */
+      /** The named requests that have no record. */
       readonly without?: readonly RequestId[];
     }
   | { readonly kind: "nothing"; readonly says: string; readonly hint: string; readonly lookedBackTo?: number };
@@ -136,13 +139,13 @@ export interface Catalogue {
 }
 
 export interface VerbEntry {
-  /** In rules and in the audit log. */
+  /** The verb's name in rules and in the audit log. */
   readonly name: string;
-  /** What people type. */
+  /** The word that people type. */
   readonly word: string;
   /** The title of its group of verbs. */
   readonly group: string;
-  /** As an action's. */
+  /** The same as `system` in the verb's definition. */
   readonly system?: string;
   /** The outside systems that it can query, if configured. */
   readonly asks?: readonly string[];

@@ -6,7 +6,7 @@ import type { Run, RunState, Schedule, StepResult } from "../records/run.ts";
 export interface RunWrites {
   /** Replaces the stored run. Transactions run one at a time, so compare its revision in the same one. */
   put(run: Run): Promise<void>;
-  /** Once for each position. */
+  /** Call it once for each position. */
   addResult(run: Run, result: StepResult): Promise<void>;
 }
 
@@ -18,13 +18,13 @@ export interface RunReads {
     readonly request?: RequestId;
     readonly limit: number;
   }): Promise<readonly Run[]>;
-  /** In their order: all, or the one at this position. */
+  /** Returns all results in order, or the one at this position. */
   results(run: string, position?: number): Promise<readonly StepResult[]>;
 }
 
 export interface ScheduleReads {
   get(id: RequestId): Promise<Schedule | null>;
-  /** Those that have not ended, the next one first. */
+  /** Lists the schedules that have not ended, the next one first. */
   active(limit: number): Promise<readonly Schedule[]>;
   countActive(): Promise<number>;
 }

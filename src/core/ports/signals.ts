@@ -11,7 +11,7 @@ export interface SignalPlace {
   /** null: the whole cluster. */
   readonly namespace: string | null;
   readonly workload: string | null;
-  /** A pattern of whole pod names, of `podsOf` in src/kubernetes/pod-names.ts; null: all. */
+  /** A pattern for whole pod names, from `podsOf` in src/kubernetes/pod-names.ts. null matches all pods. */
   readonly pods: string | null;
   readonly fromMs: number;
   readonly untilMs: number;
@@ -23,19 +23,19 @@ export interface Signal {
   /** One sentence without a full stop: “Alert HighErrorRate fires”. */
   readonly says: string;
   readonly since: number | null;
-  /** The object that it names; null: the place as a whole. */
+  /** The object that the signal names, or null for the whole scope. */
   readonly on: { readonly kind: string; readonly namespace: string; readonly name: string } | null;
   /**
    * `alert`: an alert fires. `symptom`: something that users notice. `throttling`: a container waits at its CPU limit.
    */
   readonly kind: "alert" | "symptom" | "throttling";
-  /** Of a symptom: requests are slow. */
+  /** For a symptom: requests are slow. */
   readonly isSlow?: true;
-  /** The one that is throttled. */
+  /** The throttled container. */
   readonly container?: string;
   readonly isSilenced?: true;
   readonly alert?: FiredAlert;
-  /** Of an alert that can be silenced: the matchers, as `silence` takes them. */
+  /** For an alert that can be silenced: its matchers, in the syntax of `silence`. */
   readonly matchers?: string;
   /** A chart of it over time. */
   readonly picture?: Picture;
@@ -51,11 +51,14 @@ export interface ListedAlert extends Pick<SentAlert, "key" | "alert"> {
 
 /** A system that sends alerts to the webhook, and can be asked about them. */
 export interface AlertSource {
-  /** All that fire now, or those of this name, silenced and inhibited ones too. `senders` tell their clusters, as at the webhook. */
+  /**
+   * Lists the firing alerts, or those of this name, including silenced and inhibited ones. `senders` determine their
+   * clusters, as at the webhook.
+   */
   firing(senders: readonly ClusterScope[], name?: string): Promise<readonly SentAlert[] | Refusal>;
-  /** All that fire now, each in the cluster that this server's own settings give it. */
+  /** Lists the firing alerts. This server's own settings determine their clusters. */
   list(): Promise<readonly ListedAlert[] | Refusal>;
-  /** When its process started, in ms. It keeps no alert over a restart. */
+  /** When the server's process started, in ms. It loses its alerts in a restart. */
   startedAt(): Promise<number | Refusal>;
 }
 

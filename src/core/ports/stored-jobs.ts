@@ -50,7 +50,7 @@ export interface Job {
 export interface QueuedJob extends Job {
   /** When it was first due, which sets its queue position. */
   readonly since: number;
-  /** How often in a row it failed. */
+  /** The number of consecutive failures. */
   readonly failures: number;
   /** The runner's claim, which expires at `until`. */
   readonly claim: Claim | null;
@@ -81,6 +81,6 @@ export interface JobReads {
   claimed(ids: readonly string[], claim: Claim): Promise<readonly QueuedJob[]>;
   /** When the next one is due, or null. */
   next(): Promise<number | null>;
-  /** How many there are, and how many of them are due. */
+  /** Returns the number of jobs, and how many of them are due. */
   counts(now: number): Promise<{ readonly all: number; readonly due: number }>;
 }

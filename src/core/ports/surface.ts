@@ -10,29 +10,29 @@ import type { ChatMessage, IncidentChannelListener } from "./incident-channels.t
 export interface Origin {
   readonly account: SlackAccount;
   readonly channelId: string;
-  /** The thread it was said in; null outside threads and for slash commands. */
+  /** The thread in which it was typed. null outside threads and for slash commands. */
   readonly threadTs: string | null;
   readonly surface: "slash" | "mention" | "thread" | "button" | "form" | "shortcut" | "agent";
   /**
-   * Names this delivery, the same on every retry: `slash:TRIGGER`, `message:TEAM:CHANNEL:TS`, `view:ID:HASH:TRIGGER`, …
-   * A second one of the same key does nothing and answers `{ kind: "nothing" }`.
+   * Identifies this delivery, and is the same on every retry: `slash:TRIGGER`, `message:TEAM:CHANNEL:TS`,
+   * `view:ID:HASH:TRIGGER`, … A second delivery with the same key does nothing and returns `{ kind: "nothing" }`.
    */
   readonly deliveryKey: string;
 }
 
 export interface CommandInput {
   readonly origin: Origin;
-  /** As Slack sent it, entities and all; without the command word, mention or `!`. */
+  /** The text as Slack sent it, with HTML entities, but without the command word, mention or `!`. */
   readonly text: string;
-  /** A manifest that came along: from a file, a snippet, a form, a message. */
+  /** An attached manifest, from a file, a snippet, a form or a message. */
   readonly document: Document | null;
-  /** The message that a shortcut was used on, or that the command stands in. */
+  /** The message that a shortcut was used on, or that contains the command. */
   readonly message?: ChatMessage;
-  /** The text is what the resolver of names made of another, and is not given to it again. */
+  /** The name resolver has already rewritten this text, so it is not resolved again. */
   readonly isReread?: true;
-  /** What a form with `byParams` holds, by field. None of it is parsed as a part of `text`. */
+  /** The field values of a form with `byParams`. They are never parsed as a part of `text`. */
   readonly values?: FormValues;
-  /** Of a change that an agent proposes. */
+  /** Set for a change that an agent proposes. */
   readonly proposal?: Proposing;
   /** Set by dispatch for what a person typed or pressed in Slack. */
   readonly isFromPerson?: true;
@@ -45,7 +45,10 @@ export interface Document {
 }
 
 export type Reply =
-  /** Shown to the asker, or to all when `audience` says so. `request`: the one that a change became, or already was. */
+  /**
+   * Shown to the person who asked, or to everybody if `audience` is set so. `request` is the request that the change
+   * created or matched.
+   */
   | {
       readonly kind: "message";
       readonly message: Message;
@@ -76,13 +79,13 @@ export interface Form {
   readonly text: string;
   /** Shown above the fields in place of the intro, which stays where no form can be opened yet. */
   readonly body?: Message;
-  /** Comes back with the submission as the field `token`, and with nothing else. */
+  /** Returned only with the submission, as the field `token`. */
   readonly token?: string;
-  /** Its fields are named like the verb's parameters, and come back as `values` beside `text`. */
+  /** The form's fields are named like the verb's parameters, and are returned as `values` in addition to `text`. */
   readonly byParams?: true;
   /** The command that opens it again with its values, if that is more than `text`. */
   readonly reopen?: string;
-  /** What the command lacks. It is said where no form can be opened yet. */
+  /** Describes what the command lacks. It is shown where no form can be opened yet. */
   readonly lacks?: Refusal;
 }
 
@@ -97,14 +100,14 @@ export interface FormField {
   readonly name: string;
   readonly label: string;
   readonly hint: string;
-  /** `same-manifest`: the one that came with the form before this one; the surface keeps it. */
+  /** `same-manifest` is the manifest from the previous form, which the surface keeps. */
   readonly kind: FieldKind;
   readonly optional: boolean;
   readonly choices: readonly string[];
   readonly initial: string;
   /** Labelled choices, in place of `choices`. For `search`: the label of `initial`. */
   readonly options?: readonly FieldOption[];
-  /** Other fields depend on it, so a new value asks for the form again. */
+  /** Other fields depend on this one, so a new value reloads the form. */
   readonly reloads?: true;
   /** The field for whose initial value the options were listed. */
   readonly dependsOn?: string;
@@ -121,7 +124,7 @@ export interface OptionGroup {
   readonly options: readonly FieldOption[];
 }
 
-/** What open forms ask for. None of it changes anything or throws. */
+/** The queries that open forms make. None of them changes anything or throws. */
 export interface Forms {
   /** The verbs that the person may use, by group. */
   verbs(origin: Origin): Promise<readonly OptionGroup[]>;
@@ -174,8 +177,8 @@ export interface Surface {
   /** Absent where there are no forms. */
   readonly forms?: Forms;
   /**
-   * The answer of a read that comes from caches, so that it can travel in the acknowledgement; null for any other command. It
-   * is usually there at once; the surface waits for it within its own bound and then answers as for `command`.
+   * Answers a read from the caches, so that the answer fits into the acknowledgement. Returns null for any other
+   * command. It usually resolves at once. If it exceeds the surface's timeout, the surface answers as for `command`.
    */
   ready(input: CommandInput): Promise<Reply> | null;
   /** Never throws: faults become a refusal `internal` with the id that finds them in the log. */

@@ -18,7 +18,7 @@ export type ResourceName = { readonly name: string; readonly workspace: string }
 
 /** One server of a system: for instance the Prometheus of one cluster. */
 export interface SystemInstance {
-  /** As the configuration names it, and `--instance`. */
+  /** The name in the configuration and in `--instance`. */
   readonly name: string;
   /** In plans and records: `alertmanager`, `alertmanager/production`. */
   readonly key: string;
@@ -38,7 +38,7 @@ export interface SystemInstance {
 
 /** A server that stores pod logs. */
 export interface LogServer extends SystemInstance {
-  /** Its name in the list of systems, as rules have it. */
+  /** The system's name, as rules use it. */
   readonly system: string;
   readonly logs: LogSearch;
 }
@@ -78,22 +78,22 @@ export interface TrackerServer extends SystemInstance {
 }
 
 export interface Systems {
-  /** All of one system, by its name in the list of systems, in the configuration's order. */
+  /** Lists the servers of one system, in the configuration's order. */
   instances(system: string): readonly SystemInstance[];
-  /** Of all systems, in the same order. */
+  /** The log servers of all systems, in the same order. */
   logs(): readonly LogServer[];
   traces(): readonly TraceServer[];
   gauges(): readonly GaugeServer[];
   /** Only the servers that a policy rule lets the requester read. */
   signals(): readonly SignalServer[];
-  /** As for signals. */
+  /** Filtered like `signals`. */
   pages(): readonly PageServer[];
   marks(): readonly MarkServer[];
   tracker(): TrackerServer | null;
   repositories(): readonly GitRepository[];
 }
 
-/** Where none is configured. */
+/** For a bot without outside systems. */
 export const noSystems: Systems = {
   instances: () => [],
   logs: () => [],
@@ -107,7 +107,7 @@ export const noSystems: Systems = {
 };
 
 export interface EngineServer extends Pick<SystemInstance, "name"> {
-  /** In which its workers run. */
+  /** The cluster in which its workers run. */
   readonly cluster: string;
   readonly engine: QueryEngine;
 }

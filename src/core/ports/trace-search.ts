@@ -7,7 +7,7 @@ export interface TraceSearchQuery {
   readonly service: string;
   /** null: any. */
   readonly operation: string | null;
-  /** Only spans of this one are read, by their attribute `k8s.namespace.name`; null: all. An empty one is refused. */
+  /** Reads only spans whose `k8s.namespace.name` has this value. null reads all. An empty string is refused. */
   readonly namespace: string | null;
   /** Only spans whose attribute fits are read; null where the server has no cluster label. */
   readonly cluster: ClusterMatcher | null;
@@ -31,21 +31,21 @@ export interface FoundTrace {
   readonly span: Span;
   /** Where it failed, or where most of the time went: this span or one below it. */
   readonly cause: Span;
-  /** Its page for people; null where there is none, or its address must not be shown. */
+  /** The URL of its web page. null if there is none, or the URL must not be shown. */
   readonly page: string | null;
 }
 
 export interface FoundTraces {
   /** The newest first. */
   readonly failed: readonly FoundTrace[];
-  /** Of all that were found. */
+  /** The number of failed traces among all that were found. */
   readonly failedCount: number;
   /** The slowest first, and the newest among equals. */
   readonly slow: readonly FoundTrace[];
   /** Whether there may be others that were not found. */
   readonly hasMoreFailed: boolean;
   readonly hasSlower: boolean;
-  /** Why this may not be all of it. */
+  /** Reasons why the result may be incomplete. */
   readonly warnings: readonly string[];
 }
 

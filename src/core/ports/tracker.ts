@@ -9,17 +9,17 @@ export type Ticket = NonNullable<FollowUp["ticket"]>;
 export interface TicketDraft {
   readonly title: string;
   readonly lines: readonly string[];
-  /** One word of letters and digits, by which `find` knows the ticket. */
+  /** One word of letters and digits, by which `find` recognises the ticket. */
   readonly marker: string;
 }
 
 export interface Tracker {
-  /** `find` may miss a ticket, for a time that nobody knows. */
+  /** `find` may miss a new ticket for an unknown time. */
   readonly searchLags: boolean;
   examine(): Promise<Refusal | null>;
   /** Two calls make two tickets. After a refusal there is none. */
   create(draft: TicketDraft): Promise<Ticket | Refusal | "unknown">;
-  /** Open or closed, and created after `since`. */
+  /** Finds an open or closed ticket that was created after `since`. */
   find(marker: string, since: number): Promise<Ticket | Refusal | null>;
   isClosed(ticket: Ticket): Promise<boolean | Refusal>;
 }

@@ -34,7 +34,7 @@ export type ReviewedAccess =
 export interface AccessReviewItem {
   /** `ar-4a7c21-3` */
   readonly id: string;
-  /** Who holds what, in words. */
+  /** Describes who holds which access. */
   readonly what: string;
   readonly access: ReviewedAccess;
   readonly state: "unanswered" | "kept" | "revocation not confirmed" | "revoked" | "not revoked";

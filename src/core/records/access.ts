@@ -49,7 +49,7 @@ export interface AccessConfig {
   readonly installation?: string;
 }
 
-/** What the reaper lists. A service account's Secret is removed with it. */
+/** The resources that the reaper lists. A service account's Secret is removed with it. */
 export const grantResources = ["rolebindings", "clusterrolebindings", "serviceaccounts"] as const;
 export type GrantResource = (typeof grantResources)[number];
 
@@ -157,9 +157,9 @@ export interface Grant {
 export interface TemporaryThing {
   readonly id: string;
   readonly what: string;
-  /** Whose it is, or null. */
+  /** The owner's user id, or null. */
   readonly userId: string | null;
-  /** null: it has begun. */
+  /** null if it has already begun. */
   readonly from: number | null;
   /** null: not known yet. */
   readonly until: number | null;

@@ -5,9 +5,9 @@ import type { GroupName } from "../ids.ts";
 import { type Refusal, refuse } from "../refusal.ts";
 
 export interface Agent {
-  /** The OAuth client that the provider gave the token to. Rules and limits go by it. */
+  /** The OAuth client to which the provider issued the token. Rules and limits use this id. */
   readonly client: string;
-  /** For showing only: "Claude Code". */
+  /** For display only: "Claude Code". */
   readonly title: string;
 }
 
@@ -42,7 +42,7 @@ export interface AgentsConfig {
   readonly oauth: AgentOAuth;
 }
 
-/** What well-known clients call themselves in MCP, in lower case. */
+/** The names that well-known clients report in MCP, in lower case. */
 const knownNames: ReadonlyMap<string, string> = new Map([
   ["claude-code", "Claude Code"],
   ["claude code", "Claude Code"],
@@ -83,7 +83,7 @@ export interface Proposing {
   readonly manifest: string | null;
 }
 
-/** The name by which the store finds what the agents of one person proposed. */
+/** The key under which the store finds the proposals of one person's agents. */
 export const proposalsOf = (userId: string): string => `agents-of:${userId}`;
 
 /** Returns the suffix for a person's name, such as "'s agent (Claude Code)", or "" if they acted themselves. */

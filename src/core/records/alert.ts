@@ -10,20 +10,20 @@ export interface AlertObject {
 export interface FiredAlert {
   readonly name: string;
   readonly summary: string;
-  /** Where it says more than the summary. */
+  /** Set only if it adds something to the summary. */
   readonly description?: string;
   /** The label, in lower case. */
   readonly severity: string;
   readonly since: number;
   /** A configured cluster; null where that is unknown. */
   readonly cluster: string | null;
-  /** Why it is unknown. */
+  /** Why the alert's cluster is unknown. */
   readonly unknownCluster?: UnknownCluster;
   readonly namespace: string | null;
   readonly workload: string | null;
   /** Missing where an older version stored the alert. */
   readonly object?: AlertObject | null;
-  /** The label `namespace`, where it only says where the exporter runs. */
+  /** The `namespace` label, if it only names the exporter's namespace. */
   readonly exporterNamespace?: string;
   readonly runbook: string | null;
   readonly dashboard: string | null;

@@ -6,8 +6,8 @@ import type { JsonObject } from "../json/json.ts";
 import type { Assurance, PersonRef } from "../person.ts";
 
 /**
- * Every event code: what it records. Health checks, metrics and `help` are not recorded; everything else is. Each code has
- * a schema and an example in `src/audit/events/`, held by a test.
+ * All event codes, each with a description. Everything is recorded except health checks, metrics and `help`. A test
+ * checks that each code has a schema and an example in `src/audit/events/`.
  */
 export const auditCodes = {
   "bot.started": "The bot started: version, policy, clusters.",

@@ -11,7 +11,7 @@ export type PlannedCanary = {
   readonly to: string;
   /** The workload behind it, in the route's namespace. Only its requests count. */
   readonly workload: { readonly kind: string; readonly name: string; readonly uid: string };
-  /** The key of the Prometheus that is asked. */
+  /** The key of the Prometheus server to query. */
   readonly server: string;
   /** Percentages, rising. */
   readonly steps: readonly number[];
@@ -24,7 +24,7 @@ export interface CanaryProgress {
   /** An index of `steps`. */
   readonly step: number;
   readonly writtenAt: number;
-  /** Requests count from here. It moves on while a gateway has not accepted the weights. */
+  /** Requests are counted from this time. It moves forward while a gateway has not accepted the weights. */
   readonly countsFrom: number;
   /** The weights of the next step, once it is in the audit log. They may have been sent. */
   readonly next: Split | null;

@@ -1,6 +1,6 @@
 // CI types for plans and the policy: commits, workflow results and who triggered a run.
 
-/** Its name in the list of systems. */
+/** The system's name in the list of systems. */
 export const pipelineSystem = "github-actions";
 
 export interface Commit {

@@ -1,4 +1,4 @@
-// Types for how far a request's commit has come on its way to the pods.
+// Types for the progress of a request's commit, from the Git host to the pods.
 
 import type { JsonObject } from "../json/json.ts";
 import type { ObjectRef } from "../kube/kube.ts";
@@ -12,7 +12,7 @@ export interface LinkedCommit {
 export interface AppSync {
   readonly app: ObjectRef;
   readonly operation: JsonObject;
-  /** A digest of the app's last operation before it. While that is still the last one, this one has not landed. */
+  /** A digest of the app's previous operation. While that is still the latest, this sync has not started. */
   readonly after: string;
   readonly isAnswered: boolean;
 }
@@ -20,7 +20,7 @@ export interface AppSync {
 export interface CommitProgress {
   /** The head for which the plan was last made, before a commit or a merge. */
   readonly parent?: string;
-  /** When a call went to the host whose outcome is not known yet. */
+  /** When a call was sent to the host, if its outcome is still unknown. */
   readonly sentAt?: number | null;
   readonly commit?: LinkedCommit;
   readonly pullRequest?: { readonly number: number; readonly url: string; readonly mergeBy: number };
@@ -30,6 +30,6 @@ export interface CommitProgress {
   readonly refreshed?: readonly string[];
   readonly syncs?: readonly AppSync[];
   readonly isSynced?: true;
-  /** Of the pull request and its branch, after the request has ended. */
+  /** The clean-up of the pull request and its branch, after the request has ended. */
   readonly cleanUp?: "begun" | "done";
 }

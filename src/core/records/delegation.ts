@@ -11,7 +11,7 @@ export interface Delegation {
   readonly madeAt: number;
   /** The first moment at which it no longer counts. It expires without any job. */
   readonly until: number;
-  /** When it was taken back early, or null. */
+  /** When it was ended early, or null. */
   readonly endedAt: number | null;
 }
 

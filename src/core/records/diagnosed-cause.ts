@@ -2,7 +2,7 @@
 
 export interface DiagnosedCause {
   readonly says: string;
-  /** The same without the log line that it quotes, if it quotes one. */
+  /** The same text without the quoted log line, if it has one. */
   readonly withoutLog: string | null;
   readonly usesSignals: boolean;
   /** It may make something fail later. */
@@ -15,7 +15,7 @@ export interface DiagnosedCause {
 
 export interface NamedObject {
   readonly cluster: string;
-  /** As manifests say it. */
+  /** The kind as in manifests. */
   readonly kind: string;
   /** "" for kinds that are in no namespace. */
   readonly namespace: string;

@@ -27,6 +27,6 @@ export interface Drill {
   /** When somebody other than the bot ended the fault. */
   readonly mendedAt: number | null;
   readonly recoveredAt: number | null;
-  /** What became of the fault. null until the results are posted. */
+  /** The outcome of the fault. null until the results are posted. */
   readonly result: string | null;
 }

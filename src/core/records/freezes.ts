@@ -34,7 +34,7 @@ export interface StoredFreeze {
 export interface FreezesSnapshot {
   readonly freezes: readonly StoredFreeze[];
   readonly asOf: number;
-  /** What their cluster names mean. Absent where there is no freeze. */
+  /** The identities of the clusters that the freezes name. Absent if there is no freeze. */
   readonly clusters?: readonly KnownCluster[];
 }
 

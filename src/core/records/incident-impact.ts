@@ -8,14 +8,14 @@ export interface ImpactMetric {
   /** The argument of `metrics`. */
   readonly query: string;
   readonly kind: "errors" | "latency" | "alert";
-  /** Of the kind `alert`: the alert's name. */
+  /** For the kind `alert`: the alert's name. */
   readonly alert?: string;
   readonly unit: Unit;
-  /** Beyond this is trouble. */
+  /** Values beyond this threshold are a problem. */
   readonly bad: number;
-  /** Short of this is normal. Between the two, nothing changes. */
+  /** Values within this threshold are normal. Between the two thresholds, the state does not change. */
   readonly good: number;
-  /** Low values are the trouble. */
+  /** Low values are the problem, not high ones. */
   readonly isLow: boolean;
   /** With fewer series than this, some data is missing. */
   readonly series: number;
@@ -25,10 +25,10 @@ export interface ImpactMetric {
 }
 
 export interface MeasuredImpact {
-  /** null while the trouble lasts. */
+  /** null while the problem lasts. */
   readonly recoveredAt: number | null;
   readonly relapses: number;
-  /** null: it is judged by its pods. */
+  /** null if the service is judged by its pods. */
   readonly metric: ImpactMetric | null;
   /** null while they can't be read. With a metric, they are kept only while none is ready. */
   readonly pods: PodsSeen | null;

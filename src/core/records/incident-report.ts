@@ -27,7 +27,7 @@ export interface Report extends ReportVersion {
   readonly markdown: string;
   /** One at most. Reports of earlier releases have up to five. */
   readonly plots: readonly Plot[];
-  /** The sentences that a draft begins with, for its message. People's edits may say something else, and have none. */
+  /** The first sentences of a draft, for its message. Edited reports have none, because they may say something else. */
   readonly summary?: readonly { readonly label: string; readonly text: string }[];
 }
 

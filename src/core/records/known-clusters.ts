@@ -11,7 +11,7 @@ export type KnownCluster = {
   readonly uid: string;
   /** The name is no longer configured. Its records wait for the cluster to answer under another name. */
   readonly isRemoved?: true;
-  /** What the audit log said of its last change, for `doctor`. */
+  /** The audit log's description of its last change, for `doctor`. */
   readonly change?: { readonly at: number; readonly says: string; readonly level: "ok" | "warn" };
 };
 
@@ -44,7 +44,7 @@ function possibleSuccessors(all: readonly KnownCluster[], name: string): readonl
   return isAwaited ? all.filter(({ uid, isRemoved }) => uid === "" && isRemoved !== true) : [];
 }
 
-/** Whether what is stored under this name may still find its cluster. */
+/** Whether records stored under this name may still belong to a configured cluster. */
 export function isOrMayBeConfigured(all: readonly KnownCluster[], name: string): boolean {
   return all.some((one) => one.name === name && one.isRemoved !== true) || possibleSuccessors(all, name).length > 0;
 }

@@ -50,7 +50,7 @@ export interface SentMessage {
 /** A file that Slack does not take, though it took the message. */
 export interface RefusedFile {
   readonly name: string;
-  /** Messages that say so and hold its text. */
+  /** The messages that report the refusal and hold the file's text. */
   readonly asText: readonly Message[];
 }
 

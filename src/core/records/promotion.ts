@@ -23,7 +23,7 @@ export function environmentBefore({ environments }: PromotionConfig, environment
   return environments[environments.indexOf(environment) - 1] ?? null;
 }
 
-/** What `namespace` of the environment `of` is called in the environment `other`. */
+/** Translates `namespace` from the environment `of` to its name in the environment `other`. */
 export function namespaceIn(
   { namespaces }: PromotionConfig,
   other: string,

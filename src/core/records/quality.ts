@@ -1,10 +1,10 @@
 // Types for data quality: stored validation results, and policy conditions on a dataset's gate.
 
-/** Only names and counts. No value of a row fits in here. */
+/** Holds only names and counts, never a value from a table row. */
 export interface Tally {
   readonly passed: number;
   readonly warned: number;
-  /** Also the checks that broke or were skipped. */
+  /** Includes the checks that crashed or were skipped. */
   readonly failed: number;
   /** The first few that did not pass, failures before warnings. */
   readonly findings: readonly string[];
@@ -13,13 +13,13 @@ export interface Tally {
 export interface Validation {
   readonly job: string;
   readonly jobUid: string;
-  /** Whose log was read; null where the Job had no pod left. */
+  /** The pod whose log was read. null if the Job had no pod left. */
   readonly pod: string | null;
-  /** When its Job was created, in ms: it says nothing about later data. */
+  /** When its Job was created, in ms. The result does not cover later data. */
   readonly at: number;
   /** null where there is no result. */
   readonly tally: Tally | null;
-  /** A sentence of the bot's own if it has not passed, whatever its checks say. */
+  /** Set, in the bot's own words, if the validation failed regardless of its checks. */
   readonly trouble: string | null;
 }
 
@@ -41,14 +41,14 @@ export type GateResult = (typeof gateResults)[number];
 export interface GateCondition {
   /** `CLUSTER:NAMESPACE/NAME` */
   readonly dataset: string;
-  /** Whose rights read it. Absent: the requester's. */
+  /** The account whose rights read the dataset. Defaults to the requester's. */
   readonly account?: string;
   readonly is: GateResult;
 }
 
 export const datasetPattern = "^[^:/ ]+:[a-z0-9][a-z0-9-]*/[a-z0-9][a-z0-9.-]*$";
 
-/** Of a text that fits `datasetPattern`. */
+/** The text must match `datasetPattern`. */
 export function datasetIn(text: string): Record<"cluster" | "namespace" | "name", string> {
   const [cluster = "", namespace = "", name = ""] = text.split(/[:/]/);
   return { cluster, namespace, name };

@@ -7,7 +7,7 @@ export interface Restored {
   /** The object that holds the pod template. */
   readonly object: ObjectRef;
   readonly revision: number;
-  /** Of its ReplicaSet or ControllerRevision. A rollback changes the number, but not the name. */
+  /** The name of its ReplicaSet or ControllerRevision. A rollback changes the revision number, but not this name. */
   readonly name: string;
 }
 

@@ -72,20 +72,20 @@ export interface SignInProgress {
 export interface SignIn {
   readonly id: string;
   readonly purpose: SignInPurpose;
-  /** Whose sign-in it is: who typed the command. */
+  /** The account of the person who typed the command. */
   readonly account: SlackAccount;
-  /** For showing only. */
+  /** For display only. */
   readonly name: string;
   readonly state: SignInState;
   /** SHA-256 in hex of the secret in the link. */
   readonly linkHash: string;
-  /** SHA-256 in hex of the secret in the browser's cookie; null until a browser has taken it up. */
+  /** SHA-256 in hex of the secret in the browser's cookie. null until a browser has opened the link. */
   readonly browserHash: string | null;
-  /** null before a browser took it up, and after its end. */
+  /** null before a browser has opened the link, and after the sign-in has ended. */
   readonly half: SignInProgress | null;
   readonly createdAt: number;
   readonly expiresAt: number;
-  /** Every change adds one; compare-and-set is on this. */
+  /** Incremented by every change, for compare-and-set. */
   readonly revision: number;
 }
 
@@ -97,6 +97,6 @@ export interface AccountLink {
   readonly account: SlackAccount;
   readonly link: Link;
   readonly endedAt: number | null;
-  /** Every change adds one; compare-and-set is on this. */
+  /** Incremented by every change, for compare-and-set. */
   readonly revision: number;
 }

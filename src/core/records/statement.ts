@@ -1,7 +1,7 @@
 // Types for the approval service, in which a caller requests approval of its own action and gets a signed statement.
 import type { Change, EffectChange } from "./plan.ts";
 
-/** Its section of the configuration, and what rules name under `system`. */
+/** The name of its configuration section, and its value for `system` in rules. */
 export const approvalService = "approval-service";
 
 /** The verb of its requests, which nobody can type, and the effect that they have. */

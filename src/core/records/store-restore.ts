@@ -1,4 +1,4 @@
-// The setting `restored`: the store's last restore, how far the bot has dealt with it, and the words for it.
+// Defines the setting `restored`: the store's last restore, how far the bot has handled it, and its messages.
 import { acceptCommand } from "../files/accept-command.ts";
 import { isJsonObject, type Json, numberAt, textAt } from "../json/json.ts";
 import { type Refusal, refuse } from "../refusal.ts";
@@ -27,11 +27,11 @@ export type LogLoss = {
   readonly why: string;
   /** How many entries the last checkpoint covers; null where only a running process knew of them. */
   readonly signed: number | null;
-  /** Tells this loss from others. `why` can't, since it changes when the log grows past the checkpoint. */
+  /** Identifies this loss. `why` can't, because it changes when the log grows past the checkpoint. */
   readonly key: string;
 };
 
-/** Whatever else the setting holds is a restore too, so that a damaged one lets nothing through. */
+/** Any other value of the setting also counts as a restore, so that a damaged setting fails closed. */
 export function restoreIn(setting: Json): StoreRestore | null {
   if (setting === null) return null;
   return {

@@ -37,7 +37,7 @@ export interface TemporaryChange extends PlannedEnd {
   readonly ending: { readonly at: number; readonly why: string } | null;
   /** The undo is in the audit log, and may have been sent. */
   readonly isUndoing: boolean;
-  /** What people were last told about an undo that fails. */
+  /** The last report that people got about a failing undo. */
   readonly trouble: { readonly at: number; readonly says: string } | null;
   readonly outcome: { readonly kind: TemporaryChangeOutcome; readonly at: number; readonly says: string } | null;
   readonly course?: CanaryProgress;

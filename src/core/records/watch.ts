@@ -14,7 +14,7 @@ export interface WatchScope {
   readonly cluster: string;
   /** null: all of them. */
   readonly namespace: string | null;
-  /** `kind` is as manifests say it. */
+  /** `kind` is spelled as in manifests. */
   readonly workload?: { readonly kind: string; readonly name: string };
   /** A label selector as manifests have it: `matchLabels` and `matchExpressions`. */
   readonly selector?: JsonObject;
@@ -26,7 +26,7 @@ export interface Watch {
   readonly source: "command" | "configuration" | "annotation";
   /** A person's id with `isUntilHealthy`. "" if it has no channel: `suspended` then says why. */
   readonly channelId: string;
-  /** Of a command: whoever typed it last. It holds only while they may read what it shows. */
+  /** For a watch made by a command: the person who typed it last. It works only while they may read what it shows. */
   readonly createdBy?: PersonRef;
   readonly createdAt: number;
   readonly scope: WatchScope;
@@ -36,7 +36,7 @@ export interface Watch {
   /** The digest of the policy under which it began or was last checked. */
   readonly policy?: Digest;
   readonly expiresAt?: number;
-  /** It tells its creator once, with their own rights, and has no account and no topics. */
+  /** The watch notifies its creator once, using their rights. It has no account and no topics. */
   readonly isUntilHealthy?: true;
   /** Its creator may not read Argo Rollouts there, so it posts none of their releases and changes. */
   readonly hidesRollouts?: true;
@@ -80,7 +80,7 @@ export function readTopics(text: string): readonly WatchTopic[] | Refusal {
   return refuse("bad-argument", `There is no topic “${wrong}”.`, `The topics are ${watchTopics.join(", ")}.`);
 }
 
-/** One cause, release or event that a channel is told about in one message. */
+/** One cause, release or event that is posted to a channel as one message. */
 export interface Notice {
   /** Derived from `task` and `key`. */
   readonly id: string;
@@ -119,14 +119,14 @@ export interface Notice {
   readonly muted: { readonly until: number; readonly by: PersonRef } | null;
 }
 
-/** From the general to the particular: `["crash-loop", "1", "no key"]`. Empty while nothing is known of it. */
+/** Ordered from general to specific: `["crash-loop", "1", "no key"]`. Empty while the cause is unknown. */
 export type CausePath = readonly string[];
 
-/** What the messages of a notice have told its channel. An edit notifies nobody, so more than this is a new message. */
+/** What a notice's messages have already reported. An edit notifies nobody, so anything new needs a new message. */
 export interface Notified {
   /** When the latest was posted. */
   readonly at: number;
-  /** With a digest in place of each step. */
+  /** Each step of a cause is replaced by its digest. */
   readonly causes: readonly CausePath[];
   readonly level: number;
   readonly expectedLevel: number;
@@ -146,7 +146,7 @@ export type NoticePlace =
       readonly isHeld?: true;
     };
 
-/** What a topic remembers besides its notices. `id` is that of the task. */
+/** A topic's stored state, apart from its notices. `id` is the task's id. */
 export interface WatchState {
   readonly id: string;
   readonly state: Json;

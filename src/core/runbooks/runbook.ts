@@ -19,9 +19,9 @@ export interface Runbook {
   readonly namespace: string | null;
   readonly parameters: readonly Parameter[];
   readonly steps: readonly RunbookStep[];
-  /** After the steps, however they ended. */
+  /** These steps run after the others, whatever their outcome. */
   readonly finally: readonly RunbookStep[];
-  /** Of a restore: how much data may be lost, and how long it may take. */
+  /** For a restore: how much data may be lost, and how long it may take. */
   readonly objectives: Objectives;
 }
 
@@ -49,10 +49,10 @@ export interface Parameter {
 }
 
 export interface RunbookStep {
-  /** No other step of the runbook has it. */
+  /** Unique within the runbook. */
   readonly name: string;
   readonly task: Task;
-  /** What takes it back after a failure. `undo: auto` is the `undo-of` its own name. */
+  /** The step that reverts this one after a failure. `undo: auto` means `undo-of` with this step's name. */
   readonly undo: Task | null;
   /** From the step's start to its end. For a wait or a metric, in addition to its planned duration. */
   readonly timeoutMs: number;
@@ -64,9 +64,9 @@ export interface RunbookStep {
 }
 
 export type Task =
-  /** As people type it, without the slash command. */
+  /** A command as people type it, without the slash command. */
   | { readonly kind: "command"; readonly command: string; readonly manifest: JsonObject | null }
-  /** A whole object; a Job is followed to its end. Without a name it gets one of the run's. */
+  /** A whole object. A Job is followed to its end. An object without a name is named after the run. */
   | { readonly kind: "create"; readonly object: JsonObject }
   | {
       readonly kind: "http";
@@ -90,7 +90,7 @@ export type Pause =
       readonly min: number | null;
       readonly max: number | null;
       readonly forMs: number;
-      /** Which Prometheus, where there are several. */
+      /** The Prometheus server to use, if there are several. */
       readonly instance: string | null;
     }
   | { readonly kind: "confirm"; readonly question: string }

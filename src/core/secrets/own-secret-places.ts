@@ -74,7 +74,7 @@ const cloudFiles = [
   "AZURE_CLIENT_CERTIFICATE_PATH",
 ];
 
-/** By content, so that a link or a copy is known too. What is meant for `to` is left out, and not read. */
+/** Files are compared by content, so that a link or a copy is recognised too. Files that are meant for `to` are not read. */
 export function ownFiles(config: Config | null, named: Lookup, to: Receiver | undefined): readonly OwnSecret[] {
   const keys = config === null ? [] : keyNames.map((name) => join(config.dataDirectory, "keys", name));
   const ofKeys = { what: "one of the bot's keys", values: keys.map(textIn).flatMap(withoutArmor) };
@@ -120,7 +120,7 @@ function credentialsIn(kubeconfig: string): readonly string[] {
 /** A PEM file's key fits into a header without its first and last line. */
 const withoutArmor = (text: string): readonly string[] => [text, text.replaceAll(/-----[A-Z ]+-----|\s/g, "")];
 
-/** What the bot can't read, it can't send either. */
+/** An unreadable file is skipped, because the bot could not send it either. */
 function textIn(file: string): string {
   try {
     return file === "" ? "" : readLimited(file).toString().trim();

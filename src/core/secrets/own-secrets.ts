@@ -6,7 +6,7 @@ export interface Outgoing {
   readonly value: string;
   /** The environment variable that it came from, if any. */
   readonly variable?: string;
-  /** The few receivers that an own secret is meant for. Absent: an outside system. */
+  /** One of the few receivers for which the bot's secrets are meant. Absent for an outside system. */
   readonly to?: Receiver;
 }
 
@@ -20,7 +20,7 @@ export class OwnSecretError extends Error {
   override readonly name = "OwnSecretError";
 }
 
-/** Files are read for each question, because tokens rotate. */
+/** Files are read on each call, because tokens rotate. */
 export function ownSecretsOf(config: Config, named: Lookup = () => undefined): OwnSecrets {
   const variables = ownVariables(config, named);
   return (outgoing) => findOwn(variables, outgoing) ?? findOwn(ownFiles(config, named, outgoing.to), outgoing);

@@ -5,8 +5,8 @@ const marginLength = 4_096;
 const maxWindowLength = 65_536;
 
 /**
- * `clean` redacts. `isWhole`: it saw the whole text, and the result may be longer than `maxLength`.
- * A secret that the window cuts in half is not recognised, so the end of a cleaned window is never given out.
+ * `clean` redacts. If `isWhole` is true it saw the whole text, and the result may be longer than `maxLength`. A secret
+ * that the window cuts in half is not recognised, so the end of a cleaned window is never returned.
  */
 export function redactedStart(
   text: string,

@@ -1,6 +1,6 @@
 // Finds the values that follow a secret's name in a text.
-// It covers flags, variables, ini, properties, YAML, JSON, XML and query strings.
-// The text is read once, word by word. Every look around a word is bounded, and a match is not read again.
+// It covers flags, variables, ini, properties, YAML, JSON, XML and query strings. The text is read once, word by word.
+// Lookaround is bounded, and a match is not read again.
 import { blockEnd, type Extent, type TextKind, valueAt } from "./secret-extent.ts";
 import {
   certaintyOf,
@@ -18,7 +18,7 @@ import { matchAt, nextMatch, type Span } from "./secret-spans.ts";
 
 type Form = "equals" | "colon" | "flag" | "pair" | "element" | "space";
 
-/** What stands between a name and its value. The first that fits is taken. */
+/** The separators between a name and its value. The first match wins. */
 const separators: readonly (readonly [Form, RegExp])[] = [
   ["equals", /=(?![=~>])/y],
   ["colon", /\\{0,3}["'] ?: {0,40}|[ \t]{0,40}(?::|=>?|:=)(?:[ \t]{1,40}|(?=\r?\n))/y],
@@ -34,9 +34,9 @@ const nextItem = /["']?\r?\n {0,80}- /y;
 interface Assignment {
   readonly name: string;
   readonly form: Form;
-  /** Where the name begins. */
+  /** The offset of the name. */
   readonly index: number;
-  /** Where the value begins. */
+  /** The offset of the value. */
   readonly start: number;
 }
 
@@ -84,7 +84,7 @@ function assignmentAt(text: string, { 0: word, index }: RegExpExecArray, kind: T
   return null;
 }
 
-/** The name's column, if only indentation, a list's dash, a comment sign or a quote stands before it. */
+/** Returns the name's column, if only indentation, a list's dash, a comment sign or a quote precedes it. */
 function indentOf(text: string, index: number): number | null {
   const before = text.slice(Math.max(0, index - 120), index);
   if (index > 120 && !before.includes("\n")) return null;
@@ -92,7 +92,7 @@ function indentOf(text: string, index: number): number | null {
   return /^[\s#+-]*["']?$/.test(line) ? line.replace(/["']$/, "").length : null;
 }
 
-/** If the value is a map: up to where the text is inside a map of secrets. Otherwise null. */
+/** If the value is a map of secrets, returns the offset at which it ends. Otherwise returns null. */
 function nestedMapEnd(text: string, { name, form, index, start }: Assignment, known: number): number | null {
   if (form !== "colon") return null;
   const isFlow = matchAt(/\{(?!\{)|\[\s{0,80}\{/y, text, start) !== "";
@@ -149,7 +149,7 @@ const camelCase = /^(?:[A-Z][a-z]{1,12}){2,3}$/;
 /** A shell runs it, so a mask would hide code from approvers. */
 const substitution = /(?:\$\(|`)[\w./-]{1,80}[ |]/;
 
-/** `bad password: connection refused` goes on in words. */
+/** `bad password: connection refused` continues as a sentence. */
 function isSentence(text: string, { start, isQuoted }: Extent): boolean {
   return (
     !isQuoted && matchAt(/(?:[A-Za-z][a-z]{0,20}|\d{1,3})[,:]? ["“`]?[A-Za-z]{1,20}(?![\w=])/y, text, start) !== ""

@@ -35,11 +35,11 @@ function inAny(value: Json, place: Place): Json {
 
 function isSecret(value: string | number, { name, within }: Place): boolean {
   const text = String(value);
-  // A quota counts Secrets, and ports and sizes stand among credentials.
+  // Numbers are not secrets here: a quota counts Secrets, and ports and sizes appear among credentials.
   const isSmallNumber = /^\d{1,5}$/.test(text);
   if (within === "reference" && (/^(?:secret)?keys?$/i.test(name) || !isSecretName(name))) return false;
   if (isSecretName(name)) return !isHarmless(text) && !(isSmallNumber && /(?:secrets|tokens|keys)$/i.test(name));
-  // A file's name has one line. Its content may stand under the same key.
+  // A file's name has one line. Its content may be stored under the same key.
   if (text.includes("\n")) return within === "secrets" || isSecretMapName(name);
   return within === "secrets" && !isAboutSecret(name) && !isSmallNumber && !isHarmless(text);
 }
@@ -58,7 +58,7 @@ function inMap(map: JsonObject, { name, within: above, mask }: Place): JsonObjec
   });
 }
 
-/** Variables, headers, Helm parameters and JSON patches keep the name beside the value. */
+/** Variables, headers, Helm parameters and JSON patches keep the name in a sibling field of the value. */
 function nameOf(key: string, map: JsonObject): string {
   if (!/^(?:value|values|default)$/.test(key) || "operator" in map || "effect" in map) return key;
   return textAt(map, "name") || textAt(map, "key") || textAt(map, "path") || key;
@@ -86,7 +86,7 @@ function inList(items: readonly Json[], place: Place, command: readonly Json[]):
   return items.map((item, index) => {
     if (typeof item === "object" || typeof item === "boolean") return inAny(item, place);
     const word = String(item);
-    // `imagePullSecrets` and their like list names.
+    // Fields such as `imagePullSecrets` list only names.
     if (/secrets$/i.test(place.name) && isPlainName(word)) return item;
     const inOption = read(word);
     const offset = inOption === -1 ? secretOffset(word, textAt(items[index - 1] ?? command.at(-1))) : inOption;
@@ -95,7 +95,7 @@ function inList(items: readonly Json[], place: Place, command: readonly Json[]):
   });
 }
 
-/** One argument is one value, with any spaces and quotes in it. -1 where the argument is no secret as a whole. */
+/** One argument is one value, including any spaces and quotes. Returns -1 if the argument as a whole is not a secret. */
 function secretOffset(word: string, previous: string): number {
   if (isSecretFlag(previous) && !/^(?:--|-\w$)/.test(word)) return 0;
   const name = /^[\w.-]{1,200}(?==)/.exec(word)?.[0] ?? "";

@@ -3,14 +3,14 @@
 /** Gives the text that is shown in place of a secret. */
 export type Mask = (secret: string, kind: string) => string;
 
-/** `spark.ssl.keyPassword` as `spark_ssl_key_password_`. An annotation's domain does not count. */
+/** Converts `spark.ssl.keyPassword` to `spark_ssl_key_password_`. An annotation's domain is ignored. */
 function wordsOf(name: string): string {
   const end = name.slice(-120);
   const own = end.slice(end.lastIndexOf("/") + 1);
   return `${own.replace(/([a-z0-9])([A-Z])/g, "$1_$2")}_`.toLowerCase().replace(/[^a-z0-9]+/g, "_");
 }
 
-/** Every name that the rules below accept has one of these. Most names have none, which saves the rest. */
+/** Every name that the rules below accept contains one of these. Most names contain none, so those rules are skipped. */
 export const secretHint = /pass|pw|secret|token|cred|key|auth|salt|cookie|dsn|sig|database|connection|webhook/i;
 
 const secretWord =
@@ -24,7 +24,7 @@ const authWord = /auth(?:entication|\d)?_/;
 /** Addresses that usually hold a credential. */
 const secretAddress = /(?:database_?url|connection_?string|webhook_?url)_$/;
 
-/** The last word says that the value is about a secret: where it is kept, or how it is used. */
+/** A name that ends in one of these words describes a secret, such as where it is kept or how it is used. */
 const aboutWord = new RegExp(
   `(?:^|_)(?:${[
     "name|username|namespace|workspace|ref|from|selector|file|filename|path|dir|directory|location|env|var|stdin",
@@ -35,7 +35,7 @@ const aboutWord = new RegExp(
   ].join("|")})s?_$`,
 );
 
-/** Names of Secrets, names of keys in a Secret, and keys and tokens that open nothing. */
+/** Names of Secrets, names of keys in a Secret, and keys and tokens that grant no access. */
 const notSecret =
   /(?:^|_)existing_?(?:[a-z]{1,20}_){0,3}secret|secret_key_ref_|(?:pull|tls|ca|cert|certificate|password|credentials?)_?secrets?_$|(?:password|topology|label|values|public|partition|sort|primary|foreign|cache|idempotency)_?keys?_$|(?:page|next|continuation|idempotency|max)_?tokens?_$/;
 
@@ -80,8 +80,8 @@ export function isSecretFlag(word: string): boolean {
 }
 
 /**
- * How surely a name in a log or a sentence is followed by a secret. After `secret:` or `token:` there is often a name or an
- * error, so the value decides too.
+ * How certain it is that a secret follows this name in a log or a sentence. A name or an error often follows `secret:`
+ * or `token:`, so the value decides too.
  */
 export function certaintyOf(name: string): "always" | "when-assigned" | "when-random" | "never" {
   const words = wordsOf(name);
@@ -94,7 +94,7 @@ export function certaintyOf(name: string): "always" | "when-assigned" | "when-ra
 const password =
   /(?:passw(?:or)?d|passphrase|pwd|requirepass|masterauth|apikey|privatekey|secretaccesskey|clientsecret|(?:access|auth|api|refresh|session|bearer)token)$/;
 
-/** A mask of the bot's own, or a word of a card for a missing value. */
+/** Matches one of the bot's own masks, or a card's placeholder for a missing value. */
 export const maskStart = /^(?:\*\*\*|\\?\[redacted|\((?:absent|hidden|removed)[),])/;
 
 const wholeMask = /^(?:\*+(?: \([0-9a-f]{12}\))?|\[redacted(?:: [\w ]+)?\]|\((?:absent|hidden|removed)[\w ,]*\))$/;

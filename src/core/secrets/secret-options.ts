@@ -22,7 +22,7 @@ const programs: readonly Program[] = [
 
 const hint = /mysql|mariadb|sshpass|login |mongo|-cli|curl|sqlcmd|ldap|identified|IDENTIFIED/;
 
-/** Takes the words of a command one by one. Gives the offset at which the word's password starts, or -1. */
+/** Takes the words of a command one by one. Returns the offset at which the word's password starts, or -1. */
 export function optionReader(): (word: string) => number {
   let program: Program | undefined;
   let previous = "";

@@ -7,7 +7,7 @@ interface Shape {
   readonly kind: string;
   /** A text without any of these cannot match: saves the search for nearly all text. */
   readonly hints: readonly string[];
-  /** Compiled when its hint is first seen: all together would take a twentieth of the start. */
+  /** Compiled on first use, because compiling all patterns would take 5% of the start-up time. */
   readonly pattern: () => RE2JS;
   /** Groups of the match that are kept, before and after the replacement. */
   readonly keep: "nothing" | "first-group" | "around";
@@ -64,7 +64,7 @@ const shapes: readonly Shape[] = [
   ),
 ];
 
-/** Most texts have no hint, and one look for all is cheaper than one for each. Fixed texts only, so it is linear. */
+/** Most texts contain no hint, and one search for all is cheaper than one for each. It has only fixed texts, so it is linear. */
 const anyHint = new RegExp(
   shapes.flatMap(({ hints }) => hints.map((hint) => hint.replaceAll(/\W/g, "\\$&"))).join("|"),
 );

@@ -28,9 +28,10 @@ export function maskText(text: string, kind: TextKind, mask: Mask): string {
 export function withoutSecretsOf(file: string, complaint: string): string {
   const quoted = new Set<string>();
   maskText(file, "config", (secret) => {
-    // No parser complains of plain words, and the complaint may have the same ones.
+    // Parser errors never quote plain words, and the error's own text may contain the same words.
     if (/^[A-Za-z ]+$/.test(secret)) return "***";
-    // To YAML, a password that begins with one of these is a tag, an anchor or an alias. It is named without the sign.
+    // YAML reads a password that begins with one of these as a tag, an anchor or an alias. Its error quotes it without
+    // the sign.
     for (const form of [secret, secret.replace(/^[!&*|>]+/, "")]) if (form.length > 3) quoted.add(form);
     return "***";
   });

@@ -5,7 +5,7 @@ export interface VendorToken {
   readonly kind: string;
   /** A text without any of these cannot match. */
   readonly hints: readonly string[];
-  /** Read alike by RE2 and by JavaScript: it starts with a fixed text, is bounded, and looks neither ahead nor behind. */
+  /** Means the same in RE2 and JavaScript: it starts with a fixed text, is bounded, and has no lookaround. */
   readonly pattern: RegExp;
 }
 

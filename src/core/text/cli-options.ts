@@ -1,7 +1,7 @@
 // Parses command-line options as node:util does, but merges repeated lists and refuses a second manifest.
 import { type ParseArgsConfig, parseArgs } from "node:util";
 
-/** Their values are lists with commas between, so repeating one adds to the list. */
+/** These options take comma-separated lists, so repeating one adds to its list. */
 const listOptions: readonly string[] = ["--namespaces", "--kinds", "--groups", "--users", "--on-call"];
 
 /** Merges the values of a repeated option. Throws a usage error, with a code like those of `parseArgs`. */

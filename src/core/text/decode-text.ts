@@ -5,7 +5,7 @@ export interface TextDecodeProblem {
   readonly kind: "no-text";
   /** From 1. */
   readonly line: number;
-  /** After “the file” or its name: `is not UTF-8: …`. */
+  /** Follows “the file” or its name: `is not UTF-8: …`. */
   readonly says: string;
   readonly hint: string;
 }
@@ -43,7 +43,10 @@ function plainLineEnds(text: string): string {
   return text.includes("\r") ? text.replace(/\r\n?/g, "\n") : text;
 }
 
-/** A text starts with a character of ASCII, so a zero beside it tells the order of UTF-16 (YAML 1.2, section 5.2). */
+/**
+ * A text starts with an ASCII character, so the position of a zero byte gives the byte order of UTF-16 (YAML 1.2,
+ * section 5.2).
+ */
 function encodingOf([first, second]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return "utf-16le";
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return "utf-16be";
@@ -68,7 +71,7 @@ function describeInvalidBytes(bytes: Uint8Array): TextDecodeProblem {
   );
 }
 
-/** No character of UTF-8 holds the byte of a line's end, so that each line can be judged by itself. */
+/** No multi-byte UTF-8 character contains a newline byte, so each line can be checked separately. */
 function firstWrong(bytes: Uint8Array): { readonly line: number; readonly offset: number } {
   let [start, line] = [0, 1];
   for (;;) {

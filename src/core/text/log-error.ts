@@ -1,4 +1,4 @@
-// Finds the line of a log that says why the program failed: the root cause of its exception, or else its last error.
+// Finds the log line that explains why the program failed: the root cause of its exception, or else its last error.
 
 import { type LogLine, readLogLine } from "./log-line.ts";
 import * as patterns from "./log-patterns.ts";
@@ -13,13 +13,13 @@ export interface LogError {
 
 type Found = LogError & Pick<LogLine, "level" | "isEntry">;
 
-/** What the log has held since the best line so far. */
+/** What the log has contained since the best candidate so far. */
 type Since = "text" | "work" | "shutdown" | "its-effect";
 
 /** A line is judged by its start, so that a huge one costs no more than another. */
 const judgedLength = 1_000;
 
-/** `lines` are without colours. */
+/** `lines` must not contain colour codes. */
 export function findLogError(lines: readonly string[]): LogError | null {
   let best: Found | null = null;
   const since = new Set<Since>();
@@ -48,7 +48,7 @@ interface Around {
   readonly start: string;
   readonly next: string | undefined;
   readonly inTraceback: boolean;
-  /** Of the entry that a Java exception is printed under. */
+  /** The level of the log entry under which a Java exception is printed. */
   readonly levelBefore: LogLine["level"];
   readonly best: Found | null;
 }
@@ -74,20 +74,20 @@ function kindOf(line: LogLine, { start, next = "", inTraceback, levelBefore, bes
 
 const isException = (found: Found | null): boolean => found?.kind === "uncaught" || found?.kind === "exception";
 
-/** A later line wins, unless it only continues the earlier one, follows from it, or says less. */
+/** A later line wins, unless it only continues the earlier one, follows from it, or is less informative. */
 function replaces(later: Found, best: Found, since: ReadonlySet<Since>): boolean {
   if (best.kind === "hint") return !patterns.ending.test(later.text.slice(0, judgedLength));
   if (later.kind === "hint") return false;
   if (later.kind === "uncaught") return !since.has("its-effect");
   if (later.level === "fatal") return true;
-  // What fails while the program shuts down is not why it does.
+  // A failure during shutdown is not the reason for the shutdown.
   if (best.kind === "uncaught" && since.has("shutdown")) return false;
   if (later.kind === "exception" || since.has("work")) return true;
   if (later.kind === "warning") return best.kind === "warning";
   return !isException(best) || (since.has("text") && (later.isEntry || later.level !== null));
 }
 
-/** The message may stand in a field's trace, or on the next line as Rust's does. */
+/** The message may be in a field's trace, or on the next line, as in Rust. */
 function textOf({ text, trace }: LogLine, next: string): string {
   const inTrace = trace === "" ? null : findLogError(trace.split("\n"));
   if (inTrace !== null) return inTrace.text;

@@ -29,7 +29,7 @@ const klog = /^([IWEF])\d{4} [\d:.]{8,20} +\d+ \S{1,100}\] /;
 /** A thread, a process id or a logger. */
 const beforeLevel = String.raw`(?:(?:\[[^\]]{1,80}\]|\{\S{1,80}\}|[-|]|\d+|[\w.]{1,80} -)\s{1,8}){0,4}?`;
 const levelWords = "trace|debug|info|notice|warning|warn|error|err|severe|fatal error|fatal|critical|crit|panic|emerg";
-/** In lower case and without a mark, it begins a sentence: “error loading the file”. */
+/** A level in lower case and without punctuation just begins a sentence: “error loading the file”. */
 const marked = new RegExp(String.raw`^${beforeLevel}(?:\[(${levelWords}) ?\]:?|(${levelWords})[:\t])\s*`, "i");
 const capitals = new RegExp(String.raw`^${beforeLevel}(${levelWords.toUpperCase()})\s+(?:[-|] )?`);
 /** Spring Boot's and Logback's defaults. */
@@ -66,7 +66,7 @@ function fromFields(fields: Json, line: string): LogLine {
   return {
     level: level ?? (error === "" ? null : "error"),
     isEntry: true,
-    // A line of other fields is shown as it is where its level says that it matters.
+    // A line with only other fields is shown unchanged if its level is severe enough.
     text: said === "" && level !== null ? line : said,
     trace: first("stack_trace", "exc_info", "exception", "error.stack_trace") || (said.includes("\n") ? said : ""),
   };

@@ -14,7 +14,7 @@ export const exception = anyOf([
   /^\S+:\d+:in .* \([A-Z][\w:]*\)$/,
 ]);
 
-/** What ends the program for certain, in Java, Go, Rust and PHP. Python's follows a traceback. */
+/** Matches fatal errors in Java, Go, Rust and PHP. Python's follows a traceback. */
 export const uncaught =
   /^(?:Exception in thread "main"|panic: |fatal error: |thread '.*panicked at |PHP Fatal error: )/;
 
@@ -28,7 +28,7 @@ export const causedTheNext = /^The above exception was the direct cause/;
 
 export const frame = /^\s+at /;
 
-/** Stack frames, query plans, and what stands between the parts of a trace. */
+/** Matches stack frames, query plans, and the separators between the parts of a trace. */
 export const noise = anyOf([
   /^\s*$|^\t|^\s+(?:at|from) |^\s*\.\.\. \d+ (?:more|common)|^\s*[~^]+\s*$/,
   /^goroutine \d+|^created by |^[\w./*[\]-]+\([^:]*\)$|^main\./,
@@ -36,7 +36,7 @@ export const noise = anyOf([
   /^[\s:|]*[+:]- |^'[A-Z]\w+ |^[A-Z]\w+ \[.*#\d|^\*\(\d+\) |^== .* ==$/,
 ]);
 
-/** `error_code`, `/errors`, `errors.go`, `--on-error`, `failed=0` and “0 errors” say nothing of a failure. */
+/** `error_code`, `/errors`, `errors.go`, `--on-error`, `failed=0` and “0 errors” do not indicate a failure. */
 const asWords = (words: string): string =>
   String.raw`(?<![\w./-]|\b(?:0|no|without) )(?:${words})(?![\w/-]|\.\w|"?[=:] ?(?:0|null|nil|<nil>|false|none)(?![\w.]))`;
 
@@ -48,7 +48,7 @@ const namedErrors = /[a-z](?:Exception|Error)(?::|$)|\bE(?:CONN[A-Z]+|ACCES|NOEN
 
 export const saysError = (text: string): boolean => strongWords.test(text) || namedErrors.test(text);
 
-/** These count only where no line says more. */
+/** These count only if no line is more specific. */
 export const hint = new RegExp(
   asWords(
     "unable|could not|couldn't|not found|not permitted|forbidden|timed out|read-only|in use|no space|out of memory|segmentation|unknown|unrecognized|required|expired|too many",
@@ -56,7 +56,7 @@ export const hint = new RegExp(
   "i",
 );
 
-/** Says that the program ended, and not why. */
+/** Matches lines that report the program's end, but not its cause. */
 export const ending = anyOf(
   [
     /^npm (?:ERR!|error)|^make(?:\[\d+\])?: \*\*\*|^exit status \d+$|ELIFECYCLE|SparkUserAppException/,

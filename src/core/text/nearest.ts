@@ -11,7 +11,7 @@ export function nearest(typed: string, names: readonly string[], limit = 3): rea
     .map(({ name }) => name);
 }
 
-/** Optimal string alignment distance; texts are cut at 64 characters, as longer ones are no one's typo. */
+/** Returns the optimal string alignment distance. Texts are cut at 64 characters, because longer ones are not typos. */
 function distance(left: string, right: string): number {
   const a = left.slice(0, 64);
   const b = right.slice(0, 64);

@@ -1,6 +1,6 @@
 // Reduces an English word to a form that its plural and its tenses share: `stopped` and `stops` become `stop`.
 
-/** Their endings are no inflection. */
+/** These words only look inflected, so they keep their endings. */
 const whole = /^(?:this|has|was|does|his|news|need|thing|ping|bring|\w*(?:ss|us|thing)|.{1,2}|\w*\W.*)$/;
 
 export function stem(word: string): string {

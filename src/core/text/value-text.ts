@@ -31,7 +31,7 @@ export function valueText(value: number, unit: Unit): string {
   if (unit === "percent") return `${digits(value)} %`;
   if (unit === "seconds")
     return value !== 0 && Math.abs(value) < 1 ? `${digits(value * 1_000)} ms` : `${digits(value)} s`;
-  // Counts are read as they are, as long as they are short.
+  // Short counts are shown unchanged.
   if (Number.isInteger(value) && Math.abs(value) < 100_000) return String(value);
   const [size, prefix] = units.find(([min]) => Math.abs(value) >= min) ?? [1, ""];
   return `${digits(value / size)}${prefix}`;

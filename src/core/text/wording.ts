@@ -2,7 +2,7 @@
 
 const maxWords = 12;
 
-/** Leaves out what differs each time: quotations, and words with digits, such as times, addresses and ids. */
+/** Drops the parts that vary: quotations, and words with digits, such as times, addresses and ids. */
 export const wordingOf = (text: string): string =>
   text
     .toLowerCase()

@@ -2,7 +2,7 @@
 // The parser only knows where it failed.
 
 export interface Cause {
-  /** From 0, in the lines that were handed in. */
+  /** Counted from 0, within the given lines. */
   readonly line: number;
   readonly says: string;
   readonly hint: string;
@@ -12,7 +12,7 @@ export type YamlMistake = Omit<Cause, "line">;
 /** Detects one kind of mistake in a line, given the lines above it. */
 export type YamlMistakeDetector = (text: string, above: readonly string[]) => YamlMistake | null;
 
-/** Spaces that look like one and are none to YAML, where it looks for one. */
+/** Characters that look like a space, but that YAML does not accept as one. */
 const otherSpace = /^\s*[^\S\t\n\r ]|:[^\S\t\n\r ]|[^\S\t\n\r ]:/;
 
 /** Checks the line itself, then the next, then the one before. `more` adds detectors for particular files. */
@@ -45,7 +45,7 @@ function otherSpaces(text: string): YamlMistake | null {
   };
 }
 
-/** A line begins where one above it does that is still open, or deeper than a key without a value. */
+/** A line must be indented like an open line above it, or deeper than a key without a value. */
 function indentation(text: string, above: readonly string[]): YamlMistake | null {
   const column = text.search(/\S/);
   if (column <= 0 || text[column] === "#") return null;
@@ -60,7 +60,7 @@ function indentation(text: string, above: readonly string[]): YamlMistake | null
   return { says: `it stands further left than the list's first entry in the line “${above[first]?.trim()}”`, hint };
 }
 
-/** Where the lines above begin that are still open; null when the last one opens a level of its own. */
+/** Returns the columns of the open lines above, or null if the last line opens a new level. */
 function openColumns(above: readonly string[], column: number): ReadonlySet<number> | null {
   const open = new Set<number>();
   let min = Number.POSITIVE_INFINITY;

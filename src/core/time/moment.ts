@@ -6,9 +6,9 @@ const pattern =
   /^(?:(\d{4})-(\d{2})-(\d{2})[T ])?(\d{2}):(\d{2})(?::(\d{2}))?(?:(Z|[+-]\d{2}:\d{2})|[ @]?([A-Za-z]+(?:[/_+-][A-Za-z0-9_+-]+)*))?$/;
 
 /**
- * `2026-12-23T18:00+01:00`, `2026-12-23T18:00` and `18:00` in the given zone, each also with a zone of its own behind it
- * (`18:00 Europe/Berlin`). A time without a day is the next one after `now`. A time that a change of clocks leaves out is refused;
- * of one that comes twice the first is meant.
+ * Accepts `2026-12-23T18:00+01:00`, and `2026-12-23T18:00` or `18:00` in the given zone. A zone may also follow (`18:00
+ * Europe/Berlin`). A time without a day means the next one after `now`. A time that daylight saving skips is refused,
+ * and a repeated time means the first.
  */
 export function readMoment(text: string, here: { readonly now: number; readonly zone: string }): number | Refusal {
   const match = pattern.exec(text.trim());

@@ -2,7 +2,7 @@
 
 import { dayMs, formatDuration, hourMs, minuteMs, parseDuration } from "./duration.ts";
 
-/** What the first `length` words say. */
+/** A value, parsed from the first `length` words. */
 export interface Spoken<T> {
   readonly value: T;
   readonly length: number;
@@ -64,7 +64,7 @@ export function readSpokenDuration(typed: readonly string[]): Spoken<string> | n
     if (part === null || part.unit >= lastUnit) break;
     [ms, length, lastUnit] = [ms + part.value, at + part.length, part.unit];
   }
-  // Never rounded: what is approved is what was said.
+  // Never round, so that approvers see exactly what was typed.
   return length === 0 || ms % 1_000 !== 0 ? null : { value: formatDuration(ms), length };
 }
 

@@ -5,7 +5,7 @@ export interface Timing {
   readonly cron: string;
   /** IANA zone. */
   readonly zone: string;
-  /** Minutes after local midnight at which what it did is undone; null: it stays. */
+  /** The time of day at which the change is undone, in minutes after local midnight. null if it stays. */
   readonly backAtMinute: number | null;
   /** The days on which it is undone, with 0 for Monday. Without them: the next time that the clocks show that minute. */
   readonly backOnDays?: readonly number[];

@@ -56,7 +56,7 @@ export function zoneOfCalendar(name: string): string | null {
   return parts.map((_, index) => parts.slice(index).join("/")).find(isZone) ?? null;
 }
 
-/** Says what a valid name means, where that is not what most people expect. Otherwise null. */
+/** Explains a valid zone name that does not mean what most people expect. Returns null for any other. */
 export function checkZoneMeaning(name: string): string | null {
   if (!isZone(name)) return null;
   const fix = "Write a place, such as Europe/London or America/New_York.";

@@ -11,7 +11,7 @@ export interface LocalDate {
   readonly day: number;
 }
 
-/** Of the IANA zones that this Node knows. */
+/** Whether this version of Node knows the IANA zone. */
 export function isZone(zone: string): boolean {
   try {
     clockOf(zone);
@@ -68,10 +68,10 @@ interface Change {
   readonly at: number;
 }
 
-/** Each day is looked up once: hours are asked about at every decision. */
+/** Caches one lookup per day, because every policy decision checks hours. */
 const changes = new BoundedMap<string, Change>(20_000, "clear");
 
-/** The change of the clocks near that day; without one both offsets are the same. */
+/** Returns the clock change near that day. Without one, both offsets are the same. */
 function changeNear(wall: number, zone: string): Change {
   const day = Math.floor(wall / dayMs) * dayMs;
   const key = `${zone} ${day}`;
@@ -99,7 +99,7 @@ export function momentText(ms: number, zone: string): string {
   return new Date(shownAt(ms, zone)).toISOString().slice(0, 16).replace("T", " ");
 }
 
-/** By the offsets on either side of any change of the clocks near it. */
+/** Tries the offsets before and after any nearby clock change. */
 function found(wall: number, zone: string): { readonly shown: number | null; readonly latest: number } {
   const moments = [wall - dayMs, wall + dayMs].map((near) => wall - (shownAt(near, zone) - near));
   const right = moments.filter((moment) => shownAt(moment, zone) === wall);
@@ -109,7 +109,7 @@ function found(wall: number, zone: string): { readonly shown: number | null; rea
 const wallOf = ({ year, month, day }: LocalDate, minute: number): number =>
   Date.UTC(year, month - 1, day) + minute * minuteMs;
 
-/** What the zone's clocks show at the moment, to the minute, as if it were UTC. */
+/** Returns the zone's wall time at that moment, to the minute, as if it were UTC. */
 export function shownAt(ms: number, zone: string): number {
   const shown = zonedAt(Math.floor(ms / minuteMs) * minuteMs, zone);
   return wallOf(shown, shown.minute);

@@ -47,14 +47,14 @@ interface ActionBase<P extends Params, N extends PortName> {
 
 export interface ReadAction<P extends Params, N extends PortName, F> extends ActionBase<P, N>, ReadTraits {
   readonly kind: "read";
-  /** Reads the world, changes nothing. */
+  /** Reads the facts, and changes nothing. */
   readonly observe: (ports: Pick<Ports, N>, args: ArgsOf<P>, context: CommandContext) => Promise<F | Refusal>;
   /**
    * Lists what the verb reads, if its targets, `cluster` and `namespace` don't show that. The policy is asked about
    * these. Until then the verb may read only its input and the lists of clusters and kinds.
    */
   readonly looksAt?: (ports: Pick<Ports, N>, args: ArgsOf<P>) => Promise<readonly (Target | SystemPlace)[] | Refusal>;
-  /** Pure. */
+  /** A pure function. */
   readonly answer: (facts: F, args: ArgsOf<P>, context: CommandContext) => Message | Refusal;
   /**
    * Returns the answer from caches, so that it can be sent in the acknowledgement itself. null if that would need
@@ -128,7 +128,7 @@ export interface OwnAction<P extends Params, N extends PortName> extends ActionB
 interface VerbAliases {
   /** In lower case: `get operator`. */
   readonly words?: readonly string[];
-  /** `apply`, with a manifest that has this `type` and no `kind`. */
+  /** Matches `apply` with a manifest that has this `type` and no `kind`. */
   readonly applyOf?: string;
 }
 
@@ -150,7 +150,7 @@ export interface AnyAction extends VerbTraits {
   readonly asks?: readonly string[];
   /** Aliases that apply if its system is configured. Rules and the audit log use only its name. */
   readonly alsoTyped?: VerbAliases;
-  /** How people say it in their own words. */
+  /** How people ask for the verb in their own words. */
   readonly phrases?: readonly Phrases[];
   /** The title of its group. */
   readonly group?: string;

@@ -3,15 +3,15 @@
 export interface Phrases {
   /** Arguments that these phrases imply, such as `--previous`. */
   readonly args?: string;
-  /** Words that mean the command by themselves, with spaces between. */
+  /** Space-separated words, each of which means the command by itself. */
   readonly synonyms?: string;
   /** A phrase fits a sample if it has all of the sample's words, in any order. */
   readonly samples?: readonly string[];
   /** Samples that ask for a change although they are worded as a statement: “the incident is over”. */
   readonly statements?: readonly string[];
-  /** Further words, and kinds of values or names in capitals, that may stand beside a sample without changing its meaning. */
+  /** Further words, and kinds of values or names in capitals, that may accompany a sample without changing its meaning. */
   readonly context?: string;
-  /** The kinds of names that it takes, with spaces between, if its target does not say so. */
+  /** The space-separated kinds of names that the verb takes, if its target does not define them. */
   readonly on?: string;
   /** The parameter that takes quoted text, or the words that nothing else explains. */
   readonly text?: string;

@@ -1,6 +1,6 @@
 // Reads the `--cluster` of a verb that works in several clusters.
 
-/** `all`, or names with commas between. A cluster that is called so comes first. */
+/** Accepts `all` or comma-separated names. A cluster with exactly that name takes precedence. */
 export function clusterNamesIn(text: string, all: readonly string[]): readonly string[] {
   if (text.toLowerCase() === "all" && !all.includes(text)) return all;
   const names = [...new Set(text.split(/[\s,]+/).filter((name) => name !== ""))];

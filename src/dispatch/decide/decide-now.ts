@@ -8,7 +8,7 @@ import type { Deps } from "../deps.ts";
 import { freezesOrRefusal } from "../emergencies/read-freezes.ts";
 import { withIncidents } from "./with-incidents.ts";
 
-/** Only break-glass goes through freezes, and only where the policy says so. */
+/** Only break-glass bypasses freezes, and only where the policy allows it. */
 export interface FreezeOptions {
   readonly throughFreezes?: boolean;
 }

@@ -15,7 +15,7 @@ export function unmetUndoRule(policy: Policy, question: Question, plan: Plan): s
   return plan.undoIfWorse === undefined ? ruleDemandingUndo(policy, question) : null;
 }
 
-/** For every way in that can't add the undo: steps, later stages, and requests that are older than the rule. */
+/** Covers every entry point that can't add the undo: steps, later stages, and requests that are older than the rule. */
 export function checkDemandedUndo(policy: Policy, question: Question, plan: Plan): Refusal | null {
   const rule = unmetUndoRule(policy, question, plan);
   return rule === null ? null : lacksUndo(rule, plan, "This request has none.");
@@ -34,7 +34,7 @@ export function undoDemanded(rule: string, why: string): Refusal {
 }
 
 /**
- * The votes for the change count for its undo, as long as the policy asks for no more. Break-glass stands for them only
+ * The votes for the change count for its undo, as long as the policy asks for no more. Break-glass replaces them only
  * while its user could still use it on the change and its undo.
  */
 export async function asApprovedUndo(

@@ -14,7 +14,7 @@ export interface DenialContext {
   readonly isUnlinked?: boolean;
   /** A command that asks for less, which other rules may allow. */
   readonly narrower?: string | undefined;
-  /** The client id of the agent that asked: its person may be allowed what it is denied. */
+  /** The client id of the requesting agent. Its person may be allowed what the agent is denied. */
   readonly agent?: string | undefined;
 }
 

@@ -35,7 +35,7 @@ export function expiredGroupsParts(person: Person): readonly Part[] {
   return lacksPolicyGroups(person) ? [{ kind: "text", icon: "warn", text: sentence(words) }] : [];
 }
 
-/** Refusals that a group of the policy can lift. The policy's own denials say by themselves whether one could. */
+/** Refusals that membership in a policy group could lift. The policy's own denials already mention that. */
 const byPolicyGroups: ReadonlySet<RefusalCode> = new Set([
   "not-eligible",
   "not-yours",
@@ -77,8 +77,8 @@ function sendsGroups({ impersonation }: Config["clusters"][number]): boolean {
 }
 
 /**
- * A cluster that is asked without the person's groups says that they have no permission, and verbs quote that in their
- * answers. This replaces the words. The code stays, since verbs go on without what is forbidden.
+ * A cluster that is queried without the person's groups reports a missing permission, and verbs quote that in their
+ * answers. This replaces the text but keeps the code, because verbs continue without what is forbidden.
  */
 export function namingExpiredGroups(deps: Configured, clusters: Clusters): Clusters {
   return {

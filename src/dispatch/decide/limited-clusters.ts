@@ -26,7 +26,7 @@ export function limitedClusters(deps: Limiting, clusters: Clusters, { runsAs }: 
 }
 
 interface Wanted extends Access {
-  /** Where it has no namespace, it is of all of them. */
+  /** For a namespaced kind, a read without a namespace covers all namespaces. */
   readonly isNamespaced: boolean;
 }
 

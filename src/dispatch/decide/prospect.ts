@@ -1,4 +1,4 @@
-// Says what it would take to run a plan, so that a rollback can choose among its ways.
+// Works out what a plan needs in order to run, so that a rollback can choose among its routes.
 
 import { checkBreakGlassPlan } from "../../approvals/policy/break-glass.ts";
 import { covers } from "../../approvals/policy/steps.ts";
@@ -16,11 +16,11 @@ export interface Prospect {
   /** null: it runs at once. */
   readonly requirement: Requirement | null;
   readonly allowsBreakGlass: boolean;
-  /** Set if the plan's side effects make it harder to run than what was asked for: what they are. */
+  /** Describes the plan's side effects, if they make it harder to run than the requested change. */
   readonly burden: string | null;
 }
 
-/** Refuses what could not be requested. */
+/** Refuses a plan that could not be requested. */
 export async function prospectOf(
   deps: Deps,
   { invoked, plan }: { readonly invoked: Verb; readonly plan: Plan | Refusal },
@@ -54,7 +54,7 @@ async function decide(deps: Deps, plan: Plan, question: Question): Promise<Prosp
   );
 }
 
-/** Whether something that starts `other` would not start `one`: its approvals, or break-glass. */
+/** Whether the approvals or break-glass that would start `other` would not start `one`. */
 export function isHarder(one: Prospect, other: Prospect): boolean {
   if (one.requirement === null) return false;
   return !covers(other.requirement, one.requirement) || (other.allowsBreakGlass && !one.allowsBreakGlass);

@@ -51,7 +51,7 @@ function mayDenyReads({ rules }: Policy): boolean {
 interface Wanted {
   readonly kind: Kind;
   readonly namespace: string | null;
-  /** Absent: all of the kind. */
+  /** If absent, the read covers all objects of the kind. */
   readonly name?: string;
 }
 

@@ -8,7 +8,7 @@ import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Deps } from "../deps.ts";
 import { inSystem } from "../plan/question.ts";
 
-/** As for a verb of the system itself: a rule has to name it. */
+/** A rule must name the system, as it must for the system's own verbs. */
 export function readableSystems(
   deps: Pick<Deps, "systems" | "clusters" | "policy" | "clock">,
   person: Person,

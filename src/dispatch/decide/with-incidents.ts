@@ -68,7 +68,7 @@ export async function withIncidents(
   return { ...question, incidents: { open, here: { ...factsOf(incident), state, isDrill, setBy, verb: origin.verb } } };
 }
 
-/** Asked at every decision, so also right before a relaxed request runs. */
+/** Runs at every decision, so also right before a relaxed request executes. */
 async function withDoubt(deps: Deps, incident: Incident, setBy: SeveritySetter): Promise<SeveritySetter> {
   if (setBy.kind !== "alert" || !setBy.isTrusted || setBy.hasStopped === true) return setBy;
   const doubt = await firingDoubt(deps, incident, setBy.name);
@@ -88,7 +88,7 @@ async function setterOf(
   if (by.kind === "alert") return { ...by, isTrusted: deps.inForce().incidents.alerts?.trusted[by.name] === severity };
   const { name, userId, human } = by.person;
   const setter = await deps.people.person(userId);
-  // A directory that is away for a moment must not take the powers away for good.
+  // A short outage of the directory must not remove the powers permanently.
   if (isRefusal(setter)) return setter.code === "identity-unknown" ? setter : { kind: "gone", name };
   if (setter.runsAs !== undefined || checkSamePerson(by.person, setter) !== null) return { kind: "gone", name };
   const gainer = gains === undefined ? null : await deps.people.person(gains);

@@ -19,7 +19,7 @@ export const changesRights = (object: ObjectRef): ReadRights => ({
 
 const maxNamed = 3;
 
-/** The caller checks `changesRights`. Throws where the watches can't tell. */
+/** The caller checks `changesRights`. Throws if the watches don't have the information. */
 export async function changedByLine(deps: Deps, object: ObjectRef): Promise<LookupLine> {
   const now = deps.clock.now();
   const since = now - hourMs;
@@ -31,7 +31,7 @@ export async function changedByLine(deps: Deps, object: ObjectRef): Promise<Look
     throw new Error(`the watches of ${object.cluster} are not current`);
   const changes = seen.changes.filter(({ what }) => what !== "ready" && what !== "not-ready");
   const seenSince = Math.max(gaplessSince, droppedUntil ?? 0);
-  // In small print Slack sets a time apart from the words around it, so a phone would break the line twice.
+  // In small print, Slack separates a time from the words around it, so a phone would break the line twice.
   const minutesSince = (at: number): string => `${Math.max(1, Math.round((now - at) / minuteMs))} min`;
   if (changes.length === 0) {
     const text =

@@ -40,7 +40,7 @@ export async function findingForVoter(deps: Deps, asked: Asked): Promise<ShownFi
   const look = async (): Promise<ShownFinding> => {
     const says = await findingFor(stored, audienceOf(deps, [voter]));
     if (says !== null) known = { at, isBackground, says };
-    // The stored one asks for every right of the person who found it, and lacks what they could not read.
+    // The stored finding requires every right of the person who found it, and lacks what they could not read.
     const isWhole = says?.startsWith(wordings[0]?.says.replace(/\.$/, "") ?? "") === true && hadLogs(stored);
     return (isWhole ? null : await ownFinding(deps, asked, says)) ?? { at, isBackground, says };
   };
@@ -50,7 +50,7 @@ export async function findingForVoter(deps: Deps, asked: Asked): Promise<ShownFi
 const hadLogs = ({ wordings }: StoredFinding): boolean =>
   wordings.some(({ needs }) => needs.some(({ access }) => access.some(({ subresource }) => subresource === "log")));
 
-/** `readable`: what the voter may read of the stored finding. Only a fuller wording of the same cause replaces it. */
+/** `readable` is the part of the stored finding that the voter may read. Only a fuller wording of the same cause replaces it. */
 async function ownFinding(deps: Deps, asked: Asked, readable: string | null): Promise<ShownFinding | null> {
   const { request, stored, voter: person, diagnoseAs } = asked;
   if (diagnoseAs === undefined) return null;
@@ -62,7 +62,7 @@ async function ownFinding(deps: Deps, asked: Asked, readable: string | null): Pr
   if (same !== undefined) return shown(same, stored.isBackground);
   if (readable !== null) return null;
   const likeliest = all.find(({ cause }) => !cause.isRisk);
-  // Nothing says that this other cause speaks for the requested change.
+  // There is no evidence that this other cause supports the requested change.
   return likeliest === undefined ? null : shown(likeliest, true);
 }
 

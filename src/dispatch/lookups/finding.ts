@@ -1,4 +1,4 @@
-// Turns a diagnosed cause into a finding with the rights that its readers need, and words it for an audience.
+// Turns a diagnosed cause into a finding with the rights that its readers need, and formats it for an audience.
 
 import type { Access } from "../../core/kube/access.ts";
 import type { NamedObject } from "../../core/records/diagnosed-cause.ts";

@@ -12,10 +12,10 @@ import { audienceOf } from "./readers.ts";
 /** Slack lets a form be opened for three seconds after the press. */
 const waitMs = 600;
 
-/** Never throws, and what is late is said to be missing. */
+/** Never throws. A lookup that is too slow is shown as missing. */
 export async function formContext(deps: Deps, opened: OpenedForm): Promise<ShownContext> {
   const { request, voter } = opened;
-  // The pages of a long diff are cut anew at each turn, so what stands before it must not vary.
+  // The pages of a long diff are recomputed at each page turn, so the content before it must not vary.
   if (request.diffInForm === true) return {};
   const inTime = <T>(work: Promise<T>, instead: T): Promise<T> =>
     within(deps.clock, waitMs, work, () => instead).catch(() => instead);

@@ -71,8 +71,8 @@ interface ImageQuestion extends NewImage {
 const maxCandidates = 4;
 
 /**
- * Names a workload that runs the image, one in trouble before a healthy one. One that the audience may not read counts as
- * none, in the same words.
+ * Names a workload that runs the image, preferring an unhealthy one. A workload that the audience may not read is
+ * treated as absent, with the same wording.
  */
 export async function imageLine(
   deps: Deps,

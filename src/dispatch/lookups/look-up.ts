@@ -1,4 +1,4 @@
-// Looks up what an approver would: the health of a plan's targets, who changed them, and where its new images run.
+// Looks up what an approver would check: the health of a plan's targets, who changed them, and where its new images run.
 
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";

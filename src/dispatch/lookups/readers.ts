@@ -19,7 +19,7 @@ import { readableSystems } from "../decide/readable-systems.ts";
 import type { Deps } from "../deps.ts";
 import { exactTarget } from "../parse/invoke.ts";
 
-/** Resolves to whether everybody who will see the fact may read it. Throws where a cluster does not say. */
+/** Resolves to whether everybody who will see the fact may read it. Throws if a cluster does not answer. */
 export type Audience = (rights: ReadRights) => Promise<boolean>;
 
 export const listing = ({ group, resource }: Pick<Kind, "group" | "resource">, namespace: string | null): Access => ({

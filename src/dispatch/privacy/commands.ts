@@ -34,7 +34,7 @@ export async function hiddenIn(deps: Deps, parsed: Parsed, commandContext: Comma
   return first === undefined ? null : belongsTo(...first);
 }
 
-/** Only whether the verb was accepted. */
+/** Keeps only whether the verb was accepted. */
 export function withoutDetails(reply: Reply, verb: string, hidden: string): Reply {
   if (reply.kind === "message") return { ...reply, message: notice("ok", [`The bot accepted “${verb}”. ${hidden}`]) };
   if (reply.kind !== "refusal") return reply;

@@ -6,7 +6,10 @@ import { isRefusal } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
 
-/** Slack is asked each time, so whoever was removed from the channel is out at once. Without its answer nobody is in. */
+/**
+ * Slack is asked each time, so a person who was removed from the channel loses access at once. If Slack does not
+ * answer, nobody is a member.
+ */
 export async function isMember(
   { incidentChannels }: Pick<Deps, "incidentChannels">,
   { room, people }: Incident,

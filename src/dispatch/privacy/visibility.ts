@@ -10,7 +10,7 @@ import { isParty } from "./of-request.ts";
 
 type Reader = Pick<CommandContext, "person" | "channelId" | "isShared">;
 
-/** Made for one answer: it asks Slack once for each incident. */
+/** Create one for each answer. It asks Slack once for each incident. */
 export class Visibility {
   readonly #deps: Pick<Deps, "store" | "incidentChannels">;
   readonly #reader: Reader;
@@ -18,7 +18,7 @@ export class Visibility {
 
   constructor(deps: Pick<Deps, "store" | "incidentChannels">, reader: Reader) {
     this.#deps = deps;
-    // What an account reads is posted in a channel.
+    // An account's answers are posted in a channel.
     this.#reader = reader.person.runsAs === undefined ? reader : { ...reader, isShared: true };
   }
 

@@ -1,4 +1,4 @@
-// Compares two lists of clusters by their uids, and says what became of each cluster.
+// Compares two lists of clusters by their uids, and reports what happened to each cluster.
 import type { KnownCluster } from "../../core/records/known-clusters.ts";
 
 export type ClusterChange = { readonly from: KnownCluster } & (

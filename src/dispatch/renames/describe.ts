@@ -1,4 +1,4 @@
-// Says what follows a changed cluster and what ends, in the same words for the card, the audit log and `doctor`.
+// Describes which records follow a changed cluster and which end, in the same words for the card, the audit log and `doctor`.
 
 import { at, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { ClusterChangeText } from "../../core/ports/policy-file.ts";
@@ -8,7 +8,7 @@ import type { ClusterRecord } from "../feature.ts";
 import type { ClusterChange } from "./compare.ts";
 
 export interface Affected {
-  /** All that have not ended, wherever they hold. */
+  /** All freezes that have not ended, whatever their scope. */
   readonly freezes: readonly StoredFreeze[];
   /** What else is stored under the cluster's old name. */
   readonly records: readonly ClusterRecord[];
@@ -21,7 +21,7 @@ export interface Description extends ClusterChangeText {
   readonly hasLoss: boolean;
 }
 
-/** Returns null where the change affects nothing and its diff says it all. */
+/** Returns null if the change affects nothing beyond its diff. */
 export function describeChange(change: ClusterChange, affected: Affected): Description | null {
   const held = affected.freezes.filter(({ scope }) => selects(scope, change.from));
   const { opening, follows = [], losses } = partsOf(change, { ...affected, freezes: held });

@@ -16,7 +16,7 @@ import { recordsOf, renameRecords } from "./records.ts";
 
 type Described = ClusterChange & Description;
 
-/** Goes by the stored policy, so that a replica which has not restarted yet moves nothing back. */
+/** Uses the stored policy, so that a replica which has not restarted yet moves nothing back. */
 async function readState({ settings }: Pick<Store, "settings">) {
   const identities = identitiesIn(await settings.get("cluster-identities"));
   const source = mapAt(await settings.get("policy"), "source");
@@ -55,7 +55,7 @@ export async function followRenames(deps: Deps): Promise<void> {
   if (described.length > 0) deps.nudge();
 }
 
-/** What `policy apply` would bring about with this source, and with these clusters accepted. */
+/** Previews the effect of `policy apply` with this source and these accepted clusters. */
 export async function previewClusterChanges(
   deps: Deps,
   source: Json,

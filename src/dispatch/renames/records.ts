@@ -12,7 +12,7 @@ import { endEarly } from "../temporary/record.ts";
 
 const maxRequests = 1_000;
 
-/** Without the freezes. */
+/** The result excludes freezes. */
 export async function recordsOf(deps: Deps, cluster: string): Promise<readonly ClusterRecord[]> {
   const records: ClusterRecord[] = [];
   for (const { id, object, outcome } of await deps.store.temporaryChanges.all())

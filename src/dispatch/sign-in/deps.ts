@@ -14,7 +14,10 @@ import type { StepUpProof } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { LinkCache } from "../../identity/link-cache.ts";
 
-/** Slack proves the account, the company's provider the subject; each has a callback address of its own, so that neither's answer passes for the other's. */
+/**
+ * Slack proves the account, and the company's provider proves the subject. Each has its own callback URL, so that one's
+ * response can't pass for the other's.
+ */
 export interface Providers {
   readonly slack: IdentityProvider;
   readonly company: IdentityProvider;

@@ -41,9 +41,9 @@ export interface SignInFlow {
   landing(linkSecret: string): Promise<PageText | Refusal>;
   /** Binds the sign-in to this browser, and sends it to Slack. */
   toSlack(linkSecret: string, cookie: string | null): Promise<Bound | Refusal>;
-  /** Back from Slack, on to the company's provider. */
+  /** Handles the return from Slack, and redirects to the company's provider. */
   backFromSlack(cookie: string | null, cameBackTo: URL): Promise<URL | Refusal>;
-  /** Back from the company's provider; what is agreed to stands at `signInPaths.agree`. */
+  /** Handles the return from the company's provider. The consent page is at `signInPaths.agree`. */
   backFromCompany(cookie: string | null, cameBackTo: URL): Promise<null | Refusal>;
   consent(cookie: string | null): Promise<(ConsentText & { readonly formToken: string }) | Refusal>;
   agree(cookie: string | null, formToken: string | null): Promise<PageText | Refusal>;
@@ -81,7 +81,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
    */
   async function cameBack(at: Here, leg: Leg, back: Back): Promise<CameBack | Refusal> {
     const { secrets } = at.half;
-    // Another sign-in's answer is turned away before it can use up anything of this one.
+    // Reject the response of another sign-in before it can use up this one's secrets.
     if (secrets === null || !isSameSecret(back.url.searchParams.get("state"), secrets.state))
       return refused(at.signIn, leg, otherState(at.signIn));
     const signIn = await move(at.signIn, { kind: "came-back" }, leg);
@@ -194,7 +194,7 @@ export function signInFlow(deps: SignInDeps, purposes: Purposes): SignInFlow {
 }
 
 interface CameBack {
-  /** With its secrets used up. */
+  /** The sign-in, with its secrets used up. */
   readonly signIn: SignIn;
   readonly proven: Authentication;
 }

@@ -69,7 +69,7 @@ interface End {
   readonly reason: string | null;
 }
 
-/** Works for accounts that are deactivated too: theirs is the link that nobody else can end. */
+/** Also works for deactivated accounts, whose owners can't end the link themselves. */
 async function end(
   deps: LinkDeps,
   provider: IdentityProvider | null,

@@ -20,11 +20,11 @@ export interface ConsentText extends PageText {
  * that typed the command, and then `proven` at the company's provider.
  */
 export interface Purpose<P extends SignInPurpose> {
-  /** The first page: what the link is for, before anybody has proven anything. Changes nothing. */
+  /** The first page, which explains the link before anybody has signed in. Changes nothing. */
   landing(signIn: SignIn, purpose: P): Promise<PageText | Refusal>;
-  /** Sent to the company's provider, and held against its answer by the adapter. */
+  /** Sent to the company's provider. The adapter checks the response against them. */
   demands(purpose: P): SignInDemands;
-  /** What the person reads before anything happens, or why not. Changes nothing. */
+  /** Returns the text that the person reads before agreeing, or a refusal. Changes nothing. */
   consent(signIn: SignIn, purpose: P, proven: Authentication): Promise<ConsentText | Refusal>;
   /**
    * The person agreed. `next` is the finished sign-in: it is stored by compare-and-set in the same transaction as the effect and

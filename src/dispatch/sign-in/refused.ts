@@ -14,7 +14,7 @@ export type Leg = "link" | "slack" | "company" | "agree";
 /** Anybody on the network can request these pages. The limit holds per sign-in, and once for all unknown ones. */
 const recordedPerMinute = 60;
 
-/** Gives the refusal back once it is recorded; with `ends`, nothing more can be done with the sign-in. */
+/** Records the refusal and returns it. With `ends`, the sign-in can no longer be used. */
 export type Refused = (signIn: SignIn | null, leg: Leg, said: Refusal, how?: "ends" | "goes on") => Promise<Refusal>;
 
 export function refusals(deps: SignInDeps): Refused {
@@ -31,7 +31,7 @@ export function refusals(deps: SignInDeps): Refused {
       says: said.message,
       ...(signIn === null ? {} : { userId: signIn.account.userId, signIn: signIn.id, purpose: signIn.purpose.kind }),
     };
-    // Who is in front of the browser is not known: whose sign-in it was stands in the details.
+    // The person at the browser is unknown, so the sign-in's owner goes into the details.
     const request = signIn === null ? null : requestOfPurpose(signIn.purpose);
     const event = { ...plainEvent("identity.refused", { actor: null, outcome: "refused", details }), request };
     await store.transact(async (tx) => {

@@ -1,4 +1,4 @@
-// Renews the groups of one link with its refresh token, or gives the token up.
+// Renews the groups of one link with its refresh token, or discards the token.
 import type { JsonObject } from "../../core/json/json.ts";
 import type { IdentityProvider, Renewal } from "../../core/ports/identity-provider.ts";
 import { type HeldRefreshToken, StoreUnavailable, type Tx } from "../../core/ports/store.ts";
@@ -85,7 +85,7 @@ async function settle(deps: RenewDeps, tx: Tx, { link: { id }, held }: Claimed, 
   return next;
 }
 
-/** The new token exists only in memory, so a store that is down for a moment is asked again. */
+/** The new token exists only in memory, so storing it is retried during a short outage. */
 async function storeUntil<T>(deps: RenewDeps, until: number, work: (tx: Tx) => Promise<T>): Promise<T> {
   const { store, clock, stopping } = deps;
   for (;;) {

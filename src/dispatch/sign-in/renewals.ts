@@ -1,4 +1,4 @@
-// Renews groups in the background, so that no command waits for the provider, and erases tokens that are of no more use.
+// Renews groups in the background, so that no command waits for the provider, and erases tokens that are no longer needed.
 import type { IdentityConfig } from "../../core/config/config.ts";
 import type { IdentityProvider } from "../../core/ports/identity-provider.ts";
 import type { AccountLink } from "../../core/records/sign-in.ts";
@@ -14,7 +14,7 @@ export interface RenewalsDeps extends TokenDeps {
 }
 
 export interface Renewals {
-  /** Waits for the answers that are on their way, so that no new token is lost. */
+  /** Waits for calls in progress, so that no new token is lost. */
   stop(): Promise<void>;
 }
 
@@ -34,7 +34,7 @@ export function startRenewals(deps: RenewalsDeps): Renewals {
     await giveUpTokens(deps, settings);
     await renewDue(deps, settings, { stopping: stopping.signal, failedAt });
     if (settings === null || clock.now() - sweptAt < hourMs) return;
-    // A sign-in that somebody left at its last page holds a refresh token too.
+    // A sign-in that was abandoned on its last page also holds a refresh token.
     await deps.store.transact((tx) => tx.signIns.eraseExpired());
     sweptAt = clock.now();
   };
@@ -66,7 +66,7 @@ function settingsOf(config: IdentityConfig | null): RenewalSettings | null {
 
 interface Round {
   readonly stopping: AbortSignal;
-  /** By link. Those that failed go last, so that they can't keep the others from their turn. */
+  /** When each link last failed. Failed links go last, so that they can't starve the others. */
   readonly failedAt: Map<string, number>;
 }
 
@@ -91,19 +91,19 @@ async function renewDue(
       return one.value;
     });
     for (const [index, { id }] of some.entries()) if (outcomes[index] === "failed") failedAt.set(id, clock.now());
-    // A provider that is down is not asked for everybody.
+    // Stop if the provider is down, instead of calling it for every link.
     if (outcomes.includes("failed") && !outcomes.includes("renewed")) return;
   }
 }
 
-/** All are erased first. Revoking ends when the provider takes none of a batch. */
+/** Erases all tokens first, then revokes them. Revoking stops if the provider rejects a whole batch. */
 async function giveUpTokens(deps: RenewalsDeps, settings: RenewalSettings | null): Promise<void> {
   const provider = deps.signIn?.provider;
   const reasonOf = ({ link }: AccountLink): string | null => reasonToStop(link, settings, deps.clock.now());
   const tokens: string[] = [];
   for (const { id, link } of deps.book.renewing().filter((one) => reasonOf(one) !== null)) {
     const token = await stopRenewing(deps, id, reasonOf);
-    // A token goes to no provider but the one that issued it.
+    // Send a token only to the provider that issued it.
     if (token !== null && link.issuer === provider?.issuer) tokens.push(token);
   }
   for (const some of batchesOf(tokens)) {

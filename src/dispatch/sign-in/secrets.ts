@@ -12,7 +12,7 @@ export function newSecrets(random: RandomBytes): SignInSecrets {
   return { state: newSecret(random), nonce: newSecret(random), codeVerifier: newSecret(random) };
 }
 
-/** Secrets of 256 bits need no salt: nobody can try them all. */
+/** Secrets of 256 bits need no salt, because they can't be brute-forced. */
 export function hashOf(secret: string): string {
   return createHash("sha256").update(secret).digest("hex");
 }

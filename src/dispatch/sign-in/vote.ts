@@ -82,7 +82,7 @@ interface Checked {
   readonly proof: StepUpProof;
 }
 
-/** Everything that the sign-in is bound to, held against how it is now. Changes nothing. */
+/** Checks everything that the sign-in is bound to against the current state. Changes nothing. */
 async function check(deps: SignInDeps, { signIn, purpose, proven }: Proving): Promise<Checked | Refusal> {
   const wrong = checkSubject(signIn, deps.book.ofAccount(signIn.account), proven);
   if (wrong !== null) return wrong;
@@ -98,7 +98,7 @@ async function check(deps: SignInDeps, { signIn, purpose, proven }: Proving): Pr
   );
 }
 
-/** As it was when the vote was submitted: the same version of the same plan. */
+/** Checks that the request still has the version and plan that the vote was submitted for. */
 async function sameRequest({ store }: SignInDeps, purpose: VotePurpose): Promise<Request | Refusal> {
   const { request: id, version } = purpose.input;
   const request = await store.requests.get(id);

@@ -28,7 +28,7 @@ export function recordIntent(deps: Deps, stopping: Stopping, how: "withdraw" | "
   });
 }
 
-/** `phase`: how the sync ended in Argo CD; empty where Argo CD shows nothing of it. */
+/** `phase` is how the sync ended in Argo CD. It is empty if Argo CD shows no trace of it. */
 export function recordEnd(deps: Deps, stopping: Stopping, phase: string): Promise<void> {
   const name = fullName(stopping.object);
   const says =
@@ -77,7 +77,7 @@ function record(deps: Deps, tx: Tx, { request, object }: Stopping, { code, says 
   return appendAudit(tx, requestEvent(code, request, { actor: null, outcome, details }), deps.channels.audit);
 }
 
-/** Only where the request has been shown already: it may belong to a private incident. */
+/** Notifies only where the request has already been shown, because it may belong to a private incident. */
 async function notify(
   tx: Tx,
   { request }: Stopping,

@@ -9,11 +9,11 @@ import { argoSync } from "../../kubernetes/judges/gitops.ts";
 
 export interface StartedSync {
   readonly object: ObjectRef;
-  /** It stands in the operation, and tells it from all others. */
+  /** Stored in the operation, which it distinguishes from all others. */
   readonly token: string;
 }
 
-/** From the goal, since the call of a sensitive plan is erased at its end. */
+/** Read from the goal, because the call of a sensitive plan is erased when it ends. */
 export function syncOf({ goals }: Pick<Plan, "goals">): StartedSync | null {
   for (const goal of goals)
     if (goal.kind === "status" && goal.judge === argoSync.name)
@@ -32,7 +32,7 @@ export const stopPrefix = "stop-";
 /** The cluster sees this in place of the request's id. */
 export const stopClaim = (id: RequestId): string => `${stopPrefix}${id}`;
 
-/** In the transaction of each step of a request, so that no crash comes between the end and the job. */
+/** Runs in the transaction of each request transition, so that a crash can't separate the request's end from the job. */
 export async function stopSyncLater(tx: Tx, request: Request, now: number): Promise<void> {
   const { id, state, execution } = request;
   if (!isOver(request) || state === "done" || !execution?.steps.length || startedSyncOf(request) === null) return;

@@ -25,7 +25,7 @@ export async function advanceTemporaryChange(
   if (temporary.outcome === null) await (temporary.ending === null ? watch : undoTemporaryChange)(deps, temporary);
   const now = await store.temporaryChanges.get(id);
   if (now === null) return undefined;
-  // It ended during this look, so the undo is due at once.
+  // It ended during this poll, so the undo is due at once.
   if (temporary.ending === null && now.ending !== null) return { againAt: clock.now() };
   if ((await isNeeded(deps, now)) || now.outcome === null) return { againAt: clock.now() + pollIntervalMs };
   await store.transact((tx) => tx.temporaryChanges.remove(id));

@@ -52,7 +52,10 @@ export function recordOutcome(deps: Deps, temporary: TemporaryChange, kind: Temp
   });
 }
 
-/** After it was read, its cluster was renamed, a canary was stopped, or another replica moved it on. The next look decides. */
+/**
+ * Whether its cluster was renamed, a canary was stopped, or another replica advanced it since it was read. The next
+ * poll then decides.
+ */
 function isOvertaken(seen: TemporaryChange, now: TemporaryChange): boolean {
   if (seen.object.cluster !== now.object.cluster) return true;
   const place = ({ ending, course }: TemporaryChange): string => JSON.stringify([ending, course?.step, course?.next]);

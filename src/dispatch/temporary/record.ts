@@ -16,7 +16,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { onTemporaryChange } from "../hooks.ts";
 
-/** A job that is put while it runs is lost. That costs one poll, since it repeats until the record is gone. */
+/** A job that is stored while it runs is lost. That costs one poll, because the job repeats until the record is gone. */
 export const temporaryChangeJob = (id: RequestId, dueAt: number): Job => ({
   id: `timed:${id}`,
   kind: "timed",
@@ -95,7 +95,7 @@ const writes: Readonly<Record<StepRecord["state"], TemporaryChange["write"]>> = 
   "found-done": "made",
 };
 
-/** In the transaction of each step of a request. */
+/** Runs in the transaction of each request transition. */
 export async function syncTemporaryChange(deps: Deps, tx: Tx, request: Request): Promise<void> {
   const temporary = request.plan.end === undefined ? null : await tx.temporaryChanges.get(request.id);
   if (temporary === null) return;
@@ -110,7 +110,7 @@ export async function syncTemporaryChange(deps: Deps, tx: Tx, request: Request):
   await tx.jobs.put(temporaryChangeJob(temporary.id, deps.clock.now()));
 }
 
-/** `why` is a sentence. The first one stays. */
+/** `why` is a sentence. Only the first reason is kept. */
 export async function endEarly(deps: Deps, tx: Tx, temporary: TemporaryChange, why: string): Promise<void> {
   const { clock } = deps;
   if (temporary.canary !== undefined && temporary.outcome !== null) return;

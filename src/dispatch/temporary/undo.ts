@@ -44,7 +44,7 @@ export function outcomeOf(temporary: TemporaryChange, live: KubeObject | null): 
   return temporary.write === "made" ? "changed" : "never-made";
 }
 
-/** Before the end. Once somebody has changed the field it is theirs, also if they later set the same value again. */
+/** Runs before the end. Once somebody has changed the field, the bot leaves it alone, even if they set the same value again. */
 export async function watchTemporaryChange(deps: Deps, temporary: TemporaryChange): Promise<void> {
   if (temporary.write !== "made") return;
   const seen = await readTemporaryTarget(deps, temporary);
@@ -76,7 +76,7 @@ async function putBack(
     const outcome = outcomeOf(temporary, fresh);
     if (outcome !== null && outcome !== "never-made") return outcome;
     if (outcome === null) temporary = await recordIntent(deps, temporary);
-    // The change may still be on its way. A new version of the object keeps it from landing.
+    // The change may still be in flight. Bumping the object's version makes it fail.
     const sent = await (outcome === null
       ? send(cluster, temporary, fresh)
       : fence(cluster, { change: temporary, fresh, request: temporary }));

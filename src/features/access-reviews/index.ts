@@ -12,7 +12,7 @@ export const accessReviewsFeature: Feature = {
   },
   jobs: { campaign: advanceAccessReview },
   async onRestore(deps, tx) {
-    // Its deadline would revoke what reviewers have kept since the backup.
+    // After a restore, the review's deadline would revoke access that reviewers have kept since the backup.
     const review = await storedAccessReview(tx);
     if (review !== null && review.state !== "over") await endAccessReview(deps, tx, review, null);
   },

@@ -124,7 +124,7 @@ async function remind(deps: Deps, review: AccessReview, now: number): Promise<nu
 }
 
 async function close(deps: Deps, tx: Tx, review: AccessReview): Promise<void> {
-  // If the bot was down throughout, nobody was asked, and silence means nothing.
+  // If the bot was down the whole time, nobody was asked, so a missing answer means nothing.
   const revokes = review.unanswered === "revoke" && review.remindedAt > 0;
   const silence = { choice: "revoke", by: null, reason: "nobody answered in time", isPressed: false } as const;
   const items: AccessReviewItem[] = [];

@@ -102,7 +102,7 @@ async function deleteBinding(
     item,
     answer,
   } = revoking;
-  // Also finds the request of a process that died before it could note it.
+  // This also finds a request whose process died before it could record it.
   const requested = async (): Promise<Request | null> => {
     if (item.request !== undefined) return deps.store.requests.get(item.request);
     const all = await deps.store.requests.list({ object: fullName(object), limit: 20 });

@@ -49,7 +49,7 @@ async function finishEnding(deps: Deps, grant: Grant): Promise<boolean> {
   return !isRefusal(ended) || ended.code === "grant-over";
 }
 
-/** Its old name may mean another cluster now, where it is missing for no reason. */
+/** The cluster's old name may now mean another cluster, which never had the grant. */
 async function wasRenamed({ store }: Deps, grant: Grant): Promise<boolean> {
   return clusterOfGrant((await store.grants.get(grant.id)) ?? grant) !== clusterOfGrant(grant);
 }
@@ -95,7 +95,7 @@ async function warn(deps: Deps, grant: Grant, now: number): Promise<void> {
   deps.nudge();
 }
 
-/** Only what was surely read counts: a cluster that does not answer says nothing about the grant. */
+/** Only a successful read counts. An unreachable cluster proves nothing about the grant. */
 async function isRemoved(deps: Deps, grant: Grant): Promise<boolean> {
   if (grant.membership !== undefined) return hasLeft(deps, grant.membership);
   const binding = grant.objects.at(-1);

@@ -21,13 +21,13 @@ export function membershipEffect(
   const others = () => overlappingGrants(deps, { id, membership: change });
   return {
     again: "if-undone",
-    // A grant that is ending may have sent its removal before this execution began; it sends none while this one lasts.
+    // An ending grant may have sent its removal before this execution began. It sends none during the execution.
     isMoving: async () => (await others()).some(({ stands }) => stands === "ending"),
     async look() {
       const now = await target.observe(member, role);
       if (isRefusal(now)) return now;
       if (now.isMember !== after) return now.isMember === before ? "undone" : "other";
-      // One that is being made may still fail, and take it away again.
+      // A grant that is being created may still fail and remove the membership again.
       const other = after ? (await others()).find(({ stands }) => stands !== "being-made") : undefined;
       if (other !== undefined) return { stays: `${other.id} has given it` };
       return before === after ? "stays" : "done";

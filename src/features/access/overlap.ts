@@ -9,7 +9,7 @@ const maxGrants = 10_000;
 
 export interface OverlappingGrant {
   readonly id: RequestId;
-  /** `being-made`: it may have found the membership there, and may still fail. */
+  /** `being-made`: the grant may have found the membership already there, and may still fail. */
   readonly stands: "given" | "being-made" | "ending";
 }
 

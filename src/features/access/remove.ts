@@ -72,7 +72,7 @@ async function removeMembership(
   return { kind: "not-yet", says };
 }
 
-/** null when it is gone; else why it is not known to be. */
+/** Returns null if the object is gone, or else why that is not confirmed. */
 async function removeOne(
   deps: Deps,
   grant: Grant,
@@ -109,7 +109,7 @@ async function ownObject(cluster: Cluster, grant: Grant, object: ObjectRef): Pro
   return live !== null && isOfGrant(live, grant, object) ? live : null;
 }
 
-/** A label can be taken off by whoever may write the object; its uid stays. */
+/** Anyone who may write the object can remove its label, but its uid stays. */
 export function isOfGrant(live: KubeObject, grant: Grant, object: ObjectRef): boolean {
   const isSame = object.uid !== "" && textAt(live, "metadata", "uid") === object.uid;
   return isSame || grantIdIn(mapAt(live, "metadata", "labels")) === grant.id;

@@ -38,8 +38,8 @@ export function makeAdmit(deps: Deps, accountOf: AccountOf): Admit {
 }
 
 /**
- * Apart from what the person types, so that a looping agent never keeps its person from `halt agents`. An agent over its own limit
- * uses up nothing of the person's other agents.
+ * These limits are separate from the person's own, so that a looping agent can't keep them from typing `halt agents`.
+ * An agent over its limit uses none of the budget of the person's other agents.
  */
 function callRates() {
   const rates = new Map<string, PersonRate>();

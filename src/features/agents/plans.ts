@@ -21,7 +21,7 @@ import { transition } from "../../dispatch/request/transition.ts";
 
 const maxWaitMs = 30_000;
 
-/** The store is asked again, since another replica may run the request. */
+/** Reads the store again, because another replica may run the request. */
 export async function getAgentPlan(
   handling: CommandDeps,
   person: Person,
@@ -54,7 +54,8 @@ export async function withdraw(
   const wrong =
     checkReason({ kind: "optional" }, reason, "withdraw") ?? credentialRefusal("reason", credentialKinds(reason ?? ""));
   if (wrong !== null) return wrong;
-  // For a person, to cancel what runs also means to stop watching it. Asked in the transaction, since it may start just now.
+  // For a person, cancelling a running request also stops watching it. This is checked in the transaction, because the
+  // request may be starting.
   const also = async (_: unknown, next: Request) => (next.execution === null ? null : hasStarted(next));
   const event = { kind: "cancel", by: person, reason: reason?.trim() || null } as const;
   const cancelled = await transition(handling.deps, found.request.id, event, { also });
@@ -75,7 +76,7 @@ interface Own {
   readonly agent: Agent;
 }
 
-/** Somebody else's plan gets the answer of one that does not exist, so that ids can't be tried out. */
+/** Somebody else's plan is reported as missing, so that ids can't be probed. */
 async function ownPlan(handling: CommandDeps, person: Person, typed: string): Promise<Own | Refusal> {
   const id = parseRequestId(typed);
   const { requests } = handling.portsFor(person, { kind: "read", name: "request" });
@@ -94,7 +95,7 @@ async function viewOf({ deps }: CommandDeps, person: Person, { request, agent }:
   const { id, version, state, plan, createdAt, expiresAt, endedAt } = request;
   const { missing, eligible } = await missingApprovalsOf(deps.people, request);
   const says = missing === "" ? request.says || `It ${stateOf(request)}.` : `Waiting for ${missing}.`;
-  // An approved plan says itself what holds it.
+  // An approved plan reports itself what blocks it.
   const halted = missing === "" ? null : await haltNow(deps, request.requester);
   const more = [halted, await verdictFor(deps, request, person)].flatMap((one) => (one === null ? [] : [` ${one}`]));
   return {

@@ -22,7 +22,7 @@ export async function propose(
   proposal: Proposal,
 ): Promise<{ readonly id: RequestId; readonly isUncompared: boolean } | Refusal> {
   const proposing = { key: keyOf(person, proposal), manifest: proposal.manifest };
-  // Before anything is planned: once the change is made, the same words may mean another one, or none.
+  // Look up the key before planning. After the change is made, the same command may mean another change, or none.
   const known = await proposedWith(handling.deps.store.requests, proposing);
   if (known !== null)
     return isRefusal(known) ? known : { id: known.id, isUncompared: isErased(known) && proposal.manifest !== null };
@@ -37,7 +37,7 @@ export async function propose(
   return { id: answer.request, isUncompared: false };
 }
 
-/** A key is one agent's own: the same text from another person or client is another key. */
+/** A key belongs to one agent. The same text from another person or client is a different key. */
 function keyOf({ human, agent }: Person, { key, command }: Proposal): ProposalKey | null {
   if (key === null) return null;
   return {

@@ -71,7 +71,7 @@ function isListed({ oauth, clients }: ProtectedResource["agents"], client: strin
   return !oauth.onlyListedClients || client === oauth.loginClientId || clients.some(({ id }) => id === client);
 }
 
-/** Names `read` beside `propose`: a client that signs in again with what is named must not lose what it had. */
+/** Lists `read` together with `propose`, so that a client that signs in again with these scopes keeps what it had. */
 export function insufficientScope(at: ProtectedResource, scope: AgentScope): WebResponse {
   const says = `The access token lacks the scope ${requestedScope(at.agents.oauth, scope)}.`;
   const scopes = scope === "read" ? [scope] : agentScopes;
@@ -87,7 +87,7 @@ interface Challenge {
 
 function challenge(at: ProtectedResource, { status, error, says, scopes = agentScopes }: Challenge): WebResponse {
   const parts = {
-    // The characters that RFC 6750, section 3, allows; settings stand in the sentence.
+    // Keep only the characters that RFC 6750, section 3, allows, because the sentence contains settings.
     ...(error !== undefined && { error, error_description: says.replace(/[^\x20-\x7e]|["\\]/g, "?") }),
     scope: scopes.map((scope) => requestedScope(at.agents.oauth, scope)).join(" "),
     resource_metadata: new URL(`${resourceMetadataPath}${mcpPath}`, at.resource).href,

@@ -22,7 +22,7 @@ export interface AgentCommand extends Pick<CommandInput, "proposal"> {
   readonly taken: (parsed: Parsed) => Parsed | Refusal;
 }
 
-/** As long as a message in Slack may be. */
+/** The maximum length of a Slack message. */
 const maxCommandLength = 40_000;
 
 export type Answer = Extract<Reply, { kind: "message" }>;
@@ -84,7 +84,7 @@ function checkManifest({ action }: Parsed, manifest: string | null): Refusal | n
 
 const namesFile = /\bapply\b.*\s(-f|--filename)\b/;
 
-/** A person would be told of a form and an attachment. */
+/** The usual refusal mentions a form and an attachment, which an agent can't use. */
 function noFiles(): Refusal {
   return refuse(
     "unknown-flag",

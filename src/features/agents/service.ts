@@ -26,7 +26,7 @@ export function makeAgentService(handling: CommandDeps, accountOf: AccountOf): A
       const answer = isRefusal(person) ? person : await work(person);
       return isRefusal(answer) ? forAgent(answer) : answer;
     });
-  // A halted agent still learns what became of its plans, and can withdraw them.
+  // A halted agent can still read the outcome of its plans, and withdraw them.
   const unlessHalted = <T>(call: AgentCall, scope: AgentScope, work: (person: Person) => Promise<T>) =>
     as(call, [scope], async (person) => (await agentsHalted(deps.store)) ?? work(person));
   return {

@@ -10,10 +10,10 @@ import { requestEvent } from "../../dispatch/audit-events.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { claimsOf, type Decided, outcomeOf } from "./model/claims.ts";
 
-/** Its callback is tried for so long. */
+/** The callback of a refusal is retried for this long. */
 const refusalValidForMs = dayMs;
 
-/** `request` as this transaction has it. */
+/** `request` must have been read in this transaction. */
 export async function issueStatement(
   { statements, channels }: Deps,
   tx: Tx,
@@ -38,7 +38,7 @@ export async function issueStatement(
     await tx.jobs.put({ id: `callback:${request.id}`, kind: "callback", request: request.id, dueAt: decided.now });
 }
 
-/** With each step of any request: a caller's request that ends unapproved says so in a statement too. */
+/** Runs at each transition of any request. A caller's request that ends unapproved also gets a statement. */
 export async function issueIfUnapproved(deps: Deps, tx: Tx, request: Request): Promise<void> {
   const change = statementIn(request.plan);
   if (change === undefined || !isOver(request) || request.statement !== undefined) return;

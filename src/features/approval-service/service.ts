@@ -15,16 +15,16 @@ interface Waiting {
   readonly signal: AbortSignal;
 }
 
-/** Each throws the store's faults. */
+/** Each method throws the store's faults. */
 export interface ApprovalService {
   take(sent: Sent): Promise<Taken | Refusal>;
   /** Resolves as soon as the request has its statement, or when the wait is over. */
   get(caller: Caller, id: string, waiting: Waiting): Promise<Request | Refusal>;
-  /** Doing it twice gives the same answer. */
+  /** Idempotent. */
   withdraw(caller: Caller, id: string): Promise<Request | Refusal>;
 }
 
-/** The store is asked, since another replica may sign it. */
+/** The store is polled, because another replica may sign the statement. */
 const pollIntervalMs = 250;
 
 export function approvalServiceOf(handling: CommandDeps, statements: Statements): ApprovalService {
@@ -45,7 +45,7 @@ export function approvalServiceOf(handling: CommandDeps, statements: Statements)
   };
 }
 
-/** Somebody else's request is answered like one that never was. */
+/** Somebody else's request is reported as missing. */
 async function own({ store }: Deps, { name }: Caller, typed: string): Promise<Request | Refusal> {
   const id = parseRequestId(typed);
   const request = id === null ? null : await store.requests.get(id);

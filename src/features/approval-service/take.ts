@@ -17,7 +17,7 @@ import { type Call, propose, recordRefusal } from "./propose.ts";
 export interface Sent {
   readonly caller: Caller;
   readonly body: string;
-  /** Without one, each call is a request of its own. */
+  /** Without a key, each call creates a new request. */
   readonly key: string | undefined;
 }
 
@@ -64,7 +64,7 @@ function keyUsed({ id }: Request): Refusal {
   );
 }
 
-/** In the transaction that stores the request, so that calls at the same time can't pass it together. */
+/** Runs in the transaction that stores the request, so that concurrent calls can't both pass. */
 async function checkKeyAndLimit(requests: RequestReads, { caller, key }: Call): Promise<Refusal | null> {
   const [first] = await requests.list({ object: keyName(caller.name, key), limit: 1 });
   if (first !== undefined) return keyUsed(first);

@@ -106,7 +106,7 @@ interface Shift {
 async function shift(deps: Deps, temporary: Running, { cluster, live, request, percent }: Shift): Promise<void> {
   const { id, canary, call, object } = temporary;
   const next = splitAt(live, canary.to, percent);
-  // Prometheus may have taken seconds. The next look acts on a refusal.
+  // Prometheus may have taken seconds. The next check acts on a refusal.
   if (isRefusal(await stillAllowed(deps, request))) return;
   const isIntended = await inSameStep(deps, temporary, async (stored, tx) => {
     if (stored.course?.next !== null) return;

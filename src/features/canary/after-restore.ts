@@ -1,4 +1,5 @@
-// After a restore, leaves a canary alone that was at its last step. Any other goes back, since its request ends.
+// After a restore, leaves a canary alone if it was at its last step.
+// Any other is rolled back, because its request ends.
 
 import { fullName } from "../../core/kube/kube.ts";
 import type { Tx } from "../../core/ports/store.ts";

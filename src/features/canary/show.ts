@@ -77,7 +77,7 @@ function stepsOf({ course, ending, outcome }: TemporaryChange, { steps }: Planne
   });
 }
 
-/** None once somebody else has set the weights. */
+/** Shows no bar once somebody else has set the weights. */
 function bar({ outcome, before, during }: TemporaryChange, { to, workload }: PlannedCanary): readonly Part[] {
   if (outcome !== null && outcome.kind !== "kept" && outcome.kind !== "undone") return [];
   const shares = listAt(outcome?.kind === "undone" ? before : during).map(
@@ -87,7 +87,7 @@ function bar({ outcome, before, during }: TemporaryChange, { to, workload }: Pla
 }
 
 const levels = "▁▂▃▄▅▆▇█";
-/** One line on a phone. */
+/** This many fit on one line of a phone. */
 const pointsShown = 24;
 
 /** A picture would take an upload for each reading, so the running plot is text. */

@@ -33,7 +33,7 @@ export function githubRoute({ gates, take }: GithubWebhook): Route {
       if (headers.get("x-github-event") !== "deployment_protection_rule") return plain(200, "ignored\n");
       const read = readJson(body);
       if (read.kind === "over-limit") return plain(400, `the body ${read.problem}\n`);
-      // The run's id stands nowhere else in the event.
+      // The event has the run's id nowhere else.
       const callback = read.kind === "json" ? textAt(read.value, "deployment_callback_url") : "";
       const [, named, run] =
         /\/repos\/([^/]+\/[^/]+)\/actions\/runs\/(\d{1,15})\/deployment_protection_rule$/.exec(callback) ?? [];

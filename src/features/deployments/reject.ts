@@ -11,11 +11,11 @@ import { offerKey } from "./propose.ts";
 interface Rejection {
   readonly deployment: WaitingDeployment;
   readonly request?: Request;
-  /** GitHub shows it, so it holds nothing that people wrote. */
+  /** GitHub shows this text, so it holds nothing that people wrote. */
   readonly why: string;
 }
 
-/** A poll and a delivery may look at the same time, and only one of them sends. */
+/** A poll and a delivery may handle a deployment at the same time, and only one of them may send. */
 const sendingMs = 60_000;
 
 export async function reject(deps: Deps, gate: Gate, { deployment, request, why }: Rejection): Promise<void> {

@@ -18,7 +18,7 @@ export interface BegunAlert extends SentAlert {
   readonly listedBy?: string | undefined;
 }
 
-/** It has an object where a delivery ended it. */
+/** It has an object if a delivery ended it. */
 export type EndedAlert = KnownAlert & Pick<FiredAlert, "object">;
 
 export interface AlertChanges {

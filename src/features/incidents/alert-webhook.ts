@@ -19,7 +19,7 @@ export interface AlertWebhook {
   token(): string | null;
   /** The servers that an alert may come from. */
   senders(): readonly ClusterScope[];
-  /** Durable when it resolves. */
+  /** The alerts are stored when this resolves. */
   take(alerts: readonly SentAlert[]): Promise<void>;
 }
 
@@ -47,7 +47,10 @@ export function alertRoute({ token, senders, take }: AlertWebhook): Route {
   };
 }
 
-/** The alerts, or what is wrong. Source: prometheus.io/docs/alerting/latest/configuration, webhook_config. */
+/**
+ * Returns the alerts, or what is wrong with the body. Source: prometheus.io/docs/alerting/latest/configuration,
+ * webhook_config.
+ */
 export async function readDelivery(
   body: string,
   senders: readonly ClusterScope[],

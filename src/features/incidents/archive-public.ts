@@ -4,7 +4,10 @@ import { isFirst } from "../../dispatch/once.ts";
 import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
-/** Not done at the move: the bot must redact messages there, and Slack allows no edits in an archived channel. */
+/**
+ * This can't happen at the move, because the bot must redact messages there, and Slack allows no edits in an archived
+ * channel.
+ */
 export const archivePublicChannel: TaskHandler = async ({ deps }, { id, endedAt, formerChannels }) => {
   if (endedAt === null) return undefined;
   const due = endedAt + deps.inForce().incidents.archiveAfterMs;

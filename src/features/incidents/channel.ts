@@ -148,7 +148,7 @@ export const archiveIncidentChannel: TaskHandler = async (handling, incident) =>
   // Slack may not list an archived channel, and the bot may have missed that somebody was removed.
   const members = incident.isPrivate && !room.isArchived ? await deps.incidentChannels.members(room.channelId) : null;
   const last = isRefusal(members) ? [] : members;
-  // Stored first: whoever reopens it from now on gets a new channel.
+  // Store this first, so that reopening the incident from now on creates a new channel.
   const closed = await changeIfSameChannel(deps, incident, (now) =>
     now.endedAt !== endedAt || now.room.isArchived
       ? null

@@ -5,7 +5,7 @@ import type { Deps } from "../../dispatch/deps.ts";
 
 type Listener = (delivered: readonly SentAlert[]) => void;
 
-/** Only the replica that watches has one. It finds what another replica received at its next poll. */
+/** Only the replica that runs the watches has a listener. Its next poll finds what another replica received. */
 const listeners = new WeakMap<Store, Listener>();
 
 export function onDelivery({ store }: Deps, listener: Listener): void {

@@ -38,7 +38,7 @@ export const endBound: TaskHandler = async ({ deps }, { id }, job) => {
     await recordOnce(deps, bound, "failed", `has not ended yet. ${outcome.failed} The bot keeps trying.`);
     return { againAt: deps.clock.now() + retryMs };
   }
-  // Nothing is said of one that had expired before.
+  // One that had already expired is not reported.
   const begun = await Promise.all(
     (["ending", "failed"] as const).map((stage) => deps.store.incidents.entries(keyOf(request, stage))),
   );
@@ -99,7 +99,7 @@ async function recordOnce(deps: Deps, { incident: id, request }: Bound, stage: S
   deps.nudge();
 }
 
-/** So that no card promises one approval after the incident has stopped relaxing it. */
+/** Decides requests again, so that no card promises one approval after the incident has stopped relaxing the rule. */
 export const decideRelaxedAgain: TaskHandler = async ({ deps }, { id, room, formerChannels }) => {
   const states = ["planned", "pending", "approved"] as const;
   let isCardUnderWay = false;

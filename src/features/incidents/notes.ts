@@ -48,7 +48,7 @@ function noteOf(text: string, source: ChatMessage | undefined): NewTimelineEntry
   return { kind: "note", text, key: keyOf(source), message: { channelId: source.channelId, ts: source.ts } };
 }
 
-/** Only a message of the channel that the person is in: the bot can read channels that they can't. */
+/** Accepts only a message in the person's own channel, because the bot can read channels that they can't. */
 async function marked(
   deps: Deps,
   ts: string,

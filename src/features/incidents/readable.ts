@@ -11,7 +11,7 @@ import { placesOf } from "../../kubernetes/live/places.ts";
 
 type IncidentPorts = Pick<Ports, "incidents" | "incidentReports">;
 
-/** Entries that repeat what a read answered. */
+/** These entries repeat the answer of a read. */
 const ofReads: readonly TimelineKind[] = ["evidence", "query"];
 const leftOut = "Left out: the policy denies you reads there.";
 

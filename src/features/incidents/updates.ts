@@ -22,7 +22,7 @@ import {
 import { changeIncident } from "./record/store-step.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
-/** The update of a private incident stays in its own channel. Answers where it goes. */
+/** A private incident's update stays in its own channel. Returns the destination. */
 export async function sendUpdate(deps: Deps, { id }: Incident, text: string, actor: Person): Promise<string | Refusal> {
   const { updatesChannel } = deps.inForce().incidents;
   const configured = updatesChannel === undefined ? null : await deps.channelId(updatesChannel);

@@ -14,9 +14,9 @@ import { readSource, type SourceQuery } from "./model/source.ts";
 type Reader = Pick<Deps, "clusters" | "people" | "policy" | "inForce" | "clock">;
 
 /**
- * It looks at the images and not at the verb, so a typed `set image`, an `apply` and a `helm upgrade` are held as a
- * promotion is. They are read again for each decision, with the requester's rights. Of several, the worst counts.
- * A side effect has the health of its own images, and lends none to what was asked for.
+ * Checks the images and not the verb, so `set image`, `apply` and `helm upgrade` are gated like a promotion. Health is
+ * read again for each decision, with the requester's rights, and the worst value counts. A side effect has the health
+ * of its own images, which does not count for the requested change.
  */
 export async function withHealth(deps: Reader, question: Question): Promise<Question> {
   const needed = question.healthyMs === undefined ? healthNeeded(deps.policy(), question) : [];
@@ -44,7 +44,7 @@ export async function withHealth(deps: Reader, question: Question): Promise<Ques
 interface Wanted {
   /** The questions about `set image`. */
   readonly parts: readonly Question[];
-  /** Environments. */
+  /** The environments whose health is needed. */
   readonly needed: readonly string[];
   readonly isCommit: boolean;
 }
@@ -99,7 +99,7 @@ export function workloadImages(
   return all.every(isCovered) ? own : [];
 }
 
-/** 0 where they do not run there or are not healthy, and NaN where that is not known. */
+/** 0 if the images don't run there or are unhealthy, and NaN if that is unknown. */
 async function healthyMs(
   deps: Reader,
   clusters: Clusters,

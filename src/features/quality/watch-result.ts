@@ -46,7 +46,7 @@ export async function watchValidationResult(
   }
 }
 
-/** With the requester's own rights: an approval lets nobody read a log. */
+/** Reads with the requester's own rights, because an approval lets nobody read a log. */
 async function resultOf(
   { deps, requester }: ExecutionContext,
   { job, dataset }: ValidationWatch,

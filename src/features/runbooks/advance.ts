@@ -17,7 +17,7 @@ import { isCalledOff, stepFailed, valuesAt } from "./step-context.ts";
 import { mainJob, runOfJob, sharesTarget, storeRun } from "./store-run.ts";
 import { watchRequest, watchStepRequest } from "./watch-step.ts";
 
-/** The run's own job comes at least this often, whatever else wakes the run. */
+/** The run's own job runs at least this often, even if nothing else wakes the run. */
 const pollIntervalMs = 30_000;
 /** How long a run waits for another one on its target. */
 const queuedForMs = 6 * hourMs;
@@ -37,16 +37,16 @@ export async function advanceRun(
     const now = deps.clock.now();
     if (until <= now) continue;
     if (job.id === mainJob(run, now).id) return { againAt: Math.min(until, now + pollIntervalMs) };
-    // The run's own job is in time for all that is later.
+    // The run's regular job is early enough for anything later.
     return until < now + pollIntervalMs && job.dueAt < run.turn.since + pollIntervalMs ? { againAt: until } : undefined;
   }
   return { againAt: deps.clock.now() };
 }
 
 interface Moved {
-  /** When there is more to do; 0 means at once. */
+  /** When to continue. 0 means at once. */
   readonly until: number;
-  /** At the step that waits until then. */
+  /** The run, positioned at the step that waits until then. */
   readonly run: Run;
 }
 

@@ -9,7 +9,7 @@ import type { RunbookChange } from "../../core/records/planned-runbook.ts";
 import type { Request } from "../../core/records/request.ts";
 
 export interface Approval {
-  /** Its state may be old. */
+  /** The approved request. Its state may be outdated. */
   readonly approved: Request;
   readonly procedure: RunbookChange;
 }

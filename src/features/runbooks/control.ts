@@ -47,7 +47,7 @@ export async function confirmRun(
   return woken(deps, tx, { ...run, turn: { ...turn, confirmedBy: steering.by.name } });
 }
 
-/** Anybody may: the policy decides each further step for them, and approvers vote on it. */
+/** Anybody may take over, because the policy decides each further step for them, and approvers vote on it. */
 async function takeOver(deps: Deps, tx: Tx, run: Run, by: Person): Promise<Run> {
   const now = deps.clock.now();
   const says = `${by.name} takes over the cleanup from ${run.requester.name}.`;

@@ -45,7 +45,7 @@ export async function dryRunSchedule(
   commandContext: CommandContext,
 ): Promise<RunbookDryRun | Refusal> {
   const { deps } = planner;
-  // Of other workloads than a query engine's, `resize` means `scale`: older policies may know only that verb.
+  // For workloads other than a query engine's, `resize` means `scale`, and older policies may know only that verb.
   const workers = enginesIn(deps.systems).map(({ engine }) => engine.workers.name);
   const command = spelledOut(deps, repeat.command) ?? repeat.command;
   const text = command.replace(/^(resize|scale) (\S+) to (?:(\d+)|zero)\b/i, (_, verb, it, to = 0) =>
@@ -67,7 +67,7 @@ export async function dryRunSchedule(
   return isRefusal(seen) ? seen : { ...seen, change: { ...seen.change, repeat } };
 }
 
-/** It has no runbook's name, so no rule that eases reviewed runbooks holds for it. */
+/** These commands have no runbook name, so no rule that relaxes reviewed runbooks applies to them. */
 export async function dryRunCommands(
   planner: Planner,
   { title, steps: typed }: { readonly title: string; readonly steps: readonly TypedStep[] },
@@ -98,7 +98,7 @@ export async function dryRunCommands(
   return { change: { kind: "procedure", title, account, steps: seen.steps, ...plain }, risks: seen.risks };
 }
 
-/** As long as the verbs themselves follow a Job. */
+/** The same timeout with which the verbs themselves follow a Job. */
 const timeoutMs = 6 * hourMs;
 
 async function dryRunScheduledCommand(

@@ -28,11 +28,11 @@ export async function endStep(at: StepContext, ended: Extract<StepMove, { kind: 
   const next = afterResult(procedure, run, result, now);
   let requested: Next | null = null;
   try {
-    // A failure or an answer is told at once, however long the next step takes to plan.
+    // A failure or an answer is reported at once, however long the next step takes to plan.
     if (result.outcome === "done" && ended.answer === undefined)
       requested = await requestNext({ ...at, run: next, now, storeResult });
   } finally {
-    // Also if the planning threw: the next step's time starts with this result.
+    // Store it even if planning threw, because the next step's timeout starts with this result.
     if (requested === null)
       await deps.store.transact(async (tx) => {
         if ((await tx.runs.get(run.id))?.revision !== run.revision) return;

@@ -9,7 +9,10 @@ import { checksPort } from "../checks/port.ts";
 import { datasetNamed, readGate } from "../quality/gate.ts";
 import { approvalOf } from "./approval-of.ts";
 
-/** null while it is open; `gate-closed` where waiting may open it. The policy is asked as if the person typed `quality`. */
+/**
+ * Returns null if the gate is open, and `gate-closed` if waiting may open it. The policy is asked as if the person
+ * typed `quality`.
+ */
 export async function checkGateOpen(deps: Deps, person: Person, dataset: string): Promise<Refusal | null> {
   const hint = `To see it: \`/ops quality ${dataset}\``;
   const object = await datasetNamed(deps, dataset);
@@ -23,7 +26,7 @@ export async function checkGateOpen(deps: Deps, person: Person, dataset: string)
   return refuse("gate-closed", `The gate of ${namespace}/${name} is closed. ${gate.says}`, hint);
 }
 
-/** Of a request that is a step of a run; null for any other. */
+/** Checks a request that is a step of a run. Returns null for any other. */
 export async function checkRequestGate(deps: Deps, request: Request): Promise<Refusal | null> {
   const { under } = request;
   if (under?.run === undefined) return null;

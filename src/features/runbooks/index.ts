@@ -53,7 +53,7 @@ export const runbooksFeature: Feature = {
       await tx.jobs.put(wakeJob({ id: under.run, request: under.request }, id, clock.now()));
   },
   async onCancel(deps, tx, { id, plan }, by) {
-    // Whoever cancels a runbook means its run, and not only the watching of it.
+    // Cancelling a runbook stops its run, and not only the watching of it.
     if (runbookChangeIn(plan) !== undefined) await stopRun(deps, tx, { id, by });
   },
   changes: { procedure: startRunbook },

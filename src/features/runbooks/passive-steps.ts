@@ -67,6 +67,6 @@ export async function runReadStep(at: StepContext, command: Command): Promise<St
   const found = isRefusal(channel) ? channel : await invokeStep(handling, command, commandContext);
   const answer = isRefusal(found) ? found : await readAs(handling, { ...found, person, commandContext });
   if (isRefusal(answer)) return afterRefusal(at, answer);
-  // Results are for whoever may list runs; the answer is for this channel.
+  // Anyone who may list runs sees the results, but only this channel sees the answer.
   return { kind: "end", result: { outcome: "done", says: "Its answer is in the thread." }, answer };
 }

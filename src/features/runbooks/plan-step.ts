@@ -42,7 +42,7 @@ export async function invokeStep(
   const typed = action.settle?.(command.typed, said) ?? command.typed;
   if (isRefusal(typed)) return typed;
   const ports = portsFor(commandContext.person, action);
-  // A channel's namespace is only a first guess; a step's is where its target must be, unless that names its own.
+  // A channel's namespace is only a hint. A step's namespace is binding, unless the target names its own.
   const isPlaced = Object.entries(typed).some(
     ([key, text]) => action.params[key]?.place === "target" && hasPlace(text),
   );
@@ -85,7 +85,10 @@ export function targetObjects({ targets }: Invoked): readonly ObjectRef[] {
   return Object.values(targets).flatMap((target) => (target.kind === "object" ? [target.object] : []));
 }
 
-/** The targets; without any, whatever is changed. What does not exist yet has no uid, so its cluster's stands for it. */
+/**
+ * Returns the targets, or the changed objects if there are no targets. An object that does not exist yet has no uid, so
+ * its cluster's uid is used.
+ */
 export async function reachOf(
   { invoked, ports }: StepInvoked,
   changes: readonly PlannedChange[],

@@ -71,7 +71,7 @@ export async function scheduleDue(
   return { againAt };
 }
 
-/** Of a long outage only the last day is gone through. */
+/** After a long outage, only the last day's times are considered. */
 function latestTime(timing: Timing, first: number, now: number): number {
   const recent = nextTime(timing, Math.max(first, now - dayMs)) ?? Infinity;
   let latest = recent <= now ? recent : first;

@@ -33,7 +33,7 @@ export function afterResult(procedure: Procedure, run: Run, result: StepResult, 
   return movedTo(procedure, result.mayGoOn === true ? withoutUndo(next) : next, position + 1, now);
 }
 
-/** An application must not start beside a restore that is still writing. */
+/** An application must not start while a restore is still writing. */
 function withoutUndo(run: Run): Run {
   if (run.trouble === null) return run;
   const says = `${run.trouble.says} Its Job may still be running, so nothing more is undone.`;
@@ -90,7 +90,7 @@ function against(ms: number, objectiveMs: number | undefined): string {
   return `${formatDuration(ms)}, ${ms <= objectiveMs ? "within" : "over"} its objective of ${formatDuration(objectiveMs)}`;
 }
 
-/** Only with its zone: the bot's own is not the Job's. */
+/** Accepts only a time with a zone, because the bot's zone may differ from the Job's. */
 function restoredToIn(output: string): number | null {
   return (
     Date.parse(/^restored-to: *(\d{4}-\d\d-\d\d[T ][\d:.]+(?:Z|[+-]\d\d:?\d\d))\s*$/m.exec(output)?.[1] ?? "") || null

@@ -27,7 +27,7 @@ export interface StepContext {
   readonly storeResult?: (tx: Tx) => Promise<void>;
 }
 
-/** The same in each step. A schedule asks for each of its runs when that begins. */
+/** The values are the same in each step. A schedule computes them when each run begins. */
 export function valuesAt({ run, approved, procedure }: StepContext): Readonly<Record<string, string>> {
   return builtInRunValues(run.id, procedure.repeat === null ? approved.createdAt : run.startedAt);
 }
@@ -35,7 +35,7 @@ export function valuesAt({ run, approved, procedure }: StepContext): Readonly<Re
 export type Ended = Omit<StepResult, "position" | "name" | "role">;
 
 export type StepMove =
-  /** Nothing is to be done until then, unless a person or the step's request says so. */
+  /** Nothing happens until then, unless a person or the step's request wakes the run. */
   | {
       readonly kind: "wait";
       readonly until: number;
@@ -46,13 +46,13 @@ export type StepMove =
   | { readonly kind: "end"; readonly result: Ended; readonly answer?: Message }
   /** The step's request is stored, and `run` with it. */
   | { readonly kind: "requested"; readonly run: Run; readonly request: Request }
-  /** Something was stored: the run is read again. */
+  /** Something was stored, so the run must be read again. */
   | { readonly kind: "again" };
 
 export const stepDone = (says: string): StepMove => ({ kind: "end", result: { outcome: "done", says } });
 export const stepFailed = (says: string): StepMove => ({ kind: "end", result: { outcome: "failed", says } });
 
-/** Somebody stopped the run, and this step is no part of cleaning up. */
+/** Somebody stopped the run, and this step is not a clean-up step. */
 export const isCalledOff = ({ run, step }: StepContext): boolean => run.trouble !== null && step.role === "step";
 
 const retryMs = 5_000;
@@ -99,7 +99,7 @@ function awaitTakeover(at: StepContext, { message }: Refusal): StepMove {
 
 type OfRun = Pick<StepContext, "approved"> & Partial<Pick<StepContext, "run">>;
 
-/** Whom the run acts for now. */
+/** Returns the person for whom the run currently acts. */
 export const requesterAt = ({ approved, run }: OfRun): PersonRef => run?.takeover?.by ?? approved.requester;
 
 export function personOfStep(at: OfRun & Pick<StepContext, "handling" | "procedure">): Promise<Person | Refusal> {

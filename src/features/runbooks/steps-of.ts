@@ -27,7 +27,7 @@ export function stepsOf(filling: Filling): readonly Step[] | Refusal {
   const declared: readonly (RunbookStep & Pick<Step, "role" | "of">)[] = [
     ...runbook.steps.map((step) => ({ ...step, role: "step" as const })),
     ...runbook.steps
-      // What takes a step back must not wait for the gate that may have closed.
+      // An undo step must not wait for the gate, which may have closed.
       .flatMap(({ gate: _, ...step }, of) =>
         step.undo === null ? [] : [{ ...step, task: step.undo, role: "undo" as const, of }],
       )
@@ -97,7 +97,7 @@ function typedWork(
   const parsed = stepCommand(text, verbs);
   if (isRefusal(parsed)) return parsed;
   const said = fill({ typed: { ...parsed.typed }, cluster: parsed.cluster, namespace: parsed.namespace }, values);
-  // A freeze names its place in its own words.
+  // A freeze has its own syntax for naming a place.
   const usual = parsed.action.name === "freeze" ? said : place;
   const command = {
     verb: parsed.action.name,

@@ -31,14 +31,14 @@ export const mainJob = (run: Pick<Run, "id" | "request">, dueAt: number): Job =>
   dueAt,
 });
 
-/** Each cause gets its own job id, because a job that is put while the same id runs would be lost. */
+/** Each cause gets its own job id, because a job that is stored while one with the same id runs would be lost. */
 export function wakeJob(run: Pick<Run, "id" | "request">, cause: string, now: number): Job {
   return { ...mainJob(run, now), id: `${runKey(run)}:${cause}` };
 }
 
 export const runOfJob = ({ id }: Job): string => jobIdParts(id)[0] ?? "";
 
-/** `next` has the revision that it was made from. False, and nothing is stored, where somebody else came first. */
+/** `next` has the revision that it was derived from. Returns false and stores nothing if somebody else wrote first. */
 export async function storeRun(deps: Storing, tx: Tx, next: Run): Promise<boolean> {
   const before = await tx.runs.get(next.id);
   if ((before?.revision ?? 0) !== next.revision) return false;
@@ -71,7 +71,7 @@ async function afterEnd(deps: Storing, tx: Tx, run: Run): Promise<void> {
     outcome: state === "done" ? "ok" : "failed",
     details: { state, says },
   });
-  // Of a run that somebody typed, its request tells them.
+  // For a run that somebody typed, its request notifies them.
   if (state === "failed" && run.id !== run.request)
     await tx.outbox.put({ ...threadMessage(run, "end", runNotice(run, says)), notifyApprovers: true });
   if (state === "failed" && run.takeover !== undefined) await notifyOfFailedCleanup(deps, tx, run);
@@ -138,13 +138,13 @@ export async function beginRun(deps: Storing, tx: Tx, { id, backAt, approved, pr
   await tx.jobs.put(mainJob(run, now));
 }
 
-/** What a step creates has another name in each run, so its namespace is its target. */
+/** An object that a step creates has a different name in each run, so its namespace serves as the key. */
 function keysOf({ runbook, title, steps, values }: RunbookChange): readonly string[] {
   const places = steps.flatMap(({ asks }) => (asks?.verbKind === "change" ? asks.places : []));
   const targets = places.map(({ cluster, namespace, kind, name, operation }) =>
     [cluster, namespace, ...(operation === "create" ? [] : [kind, name])].join("/"),
   );
-  // Short, since the run is stored anew at each step.
+  // Keep this short, because the run is stored again at each step.
   return [...new Set([...targets, canonicalJson(values)])].map((one) =>
     shortDigest(digestOf([runbook?.name ?? title, one])),
   );

@@ -73,7 +73,7 @@ export async function reportSchedule(
 
 const maxListed = 1_000;
 
-/** For `temp`. */
+/** Lists the schedules for the verb `temp`. */
 export async function scheduleThings(store: Store): Promise<readonly TemporaryThing[]> {
   const read = await store.schedules.active(maxListed);
   const things = read.map(({ id, title, timing, requester, endsAt }) => ({

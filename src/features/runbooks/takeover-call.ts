@@ -31,7 +31,7 @@ export async function notifyOfFailedCleanup(deps: Calling, tx: Tx, run: Run): Pr
 
 const takerOf = ({ takeover }: Run): readonly string[] => (takeover?.by ? [takeover.by.userId] : []);
 
-/** The approvers may have left too, so their channel and the run's own are told as well. */
+/** The approvers may have left too, so their channel and the run's channel are also notified. */
 async function everybody({ channels }: Calling, tx: Tx, run: Run): Promise<readonly string[]> {
   const approved = await tx.requests.get(run.request);
   return [channels.approvals, run.channelId, ...(approved === null ? [] : approvingUsers(approved)), ...takerOf(run)];

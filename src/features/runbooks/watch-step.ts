@@ -27,11 +27,11 @@ export async function watchRequest(at: StepContext, request: Request): Promise<S
   const { run, step, now } = at;
   const { id } = request;
   if (isOver(request)) return afterRequest(at, request);
-  // What is being written ends by itself: nothing more is sent for a step that was stopped or given up.
+  // A write in progress ends by itself, and nothing more is sent for a step that was stopped or given up.
   const isWriting = request.state === "executing";
   if (isWriting && (isCalledOff(at) || now >= (run.turn.givenUpAt ?? Infinity)))
     return { kind: "wait", until: now + 1_000 };
-  // An undo must not run beside the Job that it takes back.
+  // An undo must not run at the same time as the Job that it undoes.
   const isJobRunning = request.state === "verifying" && hasJob(request);
   if (isCalledOff(at) && !isJobRunning) return callOffStep(at, id, "The run was stopped.");
   // A schedule starts nothing outside its hours.
@@ -83,7 +83,7 @@ async function afterRequest(at: StepContext, request: Request): Promise<StepMove
 /** For a request that wrote nothing. It is never retried if a person refused it. */
 function isWorthAnotherTry({ run, step }: StepContext, { state, says, requirement }: Request): boolean {
   if (state === "done" || run.turn.tries >= maxTries) return false;
-  // A way back is asked for again when its card expired, or its requester left meanwhile.
+  // An undo is requested again if its card expired, or its requester has left meanwhile.
   if (requirement !== null) return run.takeover !== undefined && state !== "denied" && state !== "cancelled";
   return step.role === "finally" || state === "expired" || says === changedBeforeStart;
 }

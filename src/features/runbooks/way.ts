@@ -1,5 +1,5 @@
-// Finds whether a step will go through Git, so that the run's card describes the way that the step takes.
-// The policy is still asked about the direct change, and about the commit when the step's turn comes.
+// Finds whether a step will go through Git, so that the run's card describes the step's real route.
+// The policy is still asked about the direct change, and about the commit when the step runs.
 
 import { draft } from "../../changes/drafts/change.ts";
 import { fullName } from "../../core/kube/kube.ts";

@@ -91,7 +91,8 @@ async function reportOf(handling: CommandDeps, window: UpgradeWindow): Promise<W
   const { changes, gaps, isPrivate } = await changesIn(handling.deps, window);
   if (before === null)
     return { changes, moved: [], gaps: [...gaps, "The bot did not read the versions at the start."] };
-  // Which versions a request has moved can't be told: a release or a sync changes objects that its plan does not name.
+  // The bot can't tell which versions a request changed, because a release or a sync changes objects that its plan does
+  // not name.
   if (isPrivate)
     return {
       changes,
@@ -110,7 +111,7 @@ async function reportOf(handling: CommandDeps, window: UpgradeWindow): Promise<W
   };
 }
 
-/** Everywhere, so that break-glass outside the window's place shows too. */
+/** Lists changes in all places, so that break-glass outside the window's scope shows too. */
 async function changesIn(
   { store }: Deps,
   { from, until }: UpgradeWindow,

@@ -1,4 +1,4 @@
-// Defines a topic: it looks at a cluster for one channel, and says what is open and what is over.
+// Defines a topic, which checks a cluster for one channel and reports which problems are open and which are over.
 
 import type { Json, JsonObject } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
@@ -50,8 +50,8 @@ export interface Topic {
   /** A change of these calls `check` wherever it is: `nodes`, `applications.argoproj.io`. */
   readonly resourcesAnywhere?: readonly string[];
   /**
-   * Asked once for each change, however many channels watch. It must be cheap. The object was read with the bot's rights,
-   * so what a channel is shown of it needs the account's right to read it.
+   * Called once for each change, however many channels watch, so it must be cheap. The object was read with the bot's
+   * rights. Showing any of it to a channel needs the account's right to read it.
    */
   isRelevant?(change: Change, object: KubeObject, cluster: string): boolean;
   /** Never runs twice at once for one channel and cluster. If it throws, nothing changes and it is called again later. */
@@ -81,7 +81,7 @@ export interface TopicContext {
   readonly notices: readonly Notice[];
   /** The open notices of the channel's other topics in this cluster. */
   readonly otherNotices: readonly Notice[];
-  /** What the last result asked to keep; null at first. */
+  /** The state that the last result returned, or null at first. */
   readonly state: Json;
   readonly now: number;
   /** Runs a read verb as the account, under the policy. */
@@ -93,7 +93,7 @@ export interface TopicContext {
 }
 
 export interface TopicResult {
-  /** A notice that is not among them stays as it is. Repeating an unchanged one costs no write. */
+  /** A notice without an observation stays unchanged. Repeating an unchanged observation costs no write. */
   readonly observations: readonly Observation[];
   /** Stored together with the observations. Absent: it stays. Each change of it is a write. */
   readonly state?: Json;
@@ -111,38 +111,38 @@ export interface Observation {
   readonly endedAt?: number;
   /** One line of plain text, for digests, notifications and the green message. */
   readonly title: string;
-  /** What it affects. It goes to an open incident about one of them. */
+  /** The affected objects. The notice goes to an open incident about one of them. */
   readonly about: readonly NamedObject[];
   /**
    * An `open` one needs it. Each change of it is an edit in Slack, so it gives times as moments, not as ages. An `over`
    * one without it turns green, with its duration.
    */
   readonly message?: Message;
-  /** Of an `open` one. Without it, no change of the observation is a new message. */
+  /** For an `open` observation. Without it, a change never causes a new message. */
   readonly impact?: Impact;
-  /** Comes back in the notice. Absent: it stays. */
+  /** Returned in the notice. If absent, the stored value is kept. */
   readonly data?: Json;
   /** Appended to the audit log once for each `key`, however many channels observe it, if a notice or the state changes. */
   readonly audit?: { readonly key: string; readonly event: AuditEvent };
 }
 
-/** What has come back and goes on for this long is posted again. */
+/** A problem that returns and lasts this long is posted again. */
 export const lastingMs = 15 * minuteMs;
 
-/** How bad it is. Another cause, a higher level or a much higher count than the channel was told is a new message. */
+/** How bad a problem is. Another cause, a higher level or a much higher count than was reported causes a new message. */
 export interface Impact {
   readonly causes: readonly CausePath[];
   readonly level?: number;
-  /** The level that it will have in a minute or two if nothing recovers. Reaching that is no news. */
+  /** The level that it will reach in a minute or two if nothing recovers. Reaching it causes no new message. */
   readonly expectedLevel?: number;
-  /** Of the affected pods or alerts. */
+  /** The number of affected pods or alerts. */
   readonly count?: number;
-  /** When it last happened, for what stays open between its times. Another time a day later is posted again. */
+  /** When it last happened, for a problem that stays open between occurrences. An occurrence a day later is posted again. */
   readonly lastAt?: number;
-  /** Its causes only say better what the open message says. */
+  /** Its causes only refine what the open message already says. */
   readonly isRefined?: boolean;
   /** It has had a break lately, although it stayed open. */
   readonly isIntermittent?: boolean;
-  /** Somebody has silenced it at its source. If it outlasts that, it is news again. */
+  /** Somebody has silenced it at its source. If it outlasts the silence, it is posted again. */
   readonly isSilenced?: boolean;
 }

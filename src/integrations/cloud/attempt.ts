@@ -104,7 +104,7 @@ function plainHeaders({ headers }: CloudCall): Record<string, string> {
   return Object.fromEntries(Object.entries(headers).filter(([name]) => !dropped.test(name)));
 }
 
-/** Only the code of Entra ID, STS or OAuth: the description beside it may quote the request. */
+/** Returns only the error code of Entra ID, STS or OAuth, because the description may quote the request. */
 function errorCodeIn(text: string): string {
   const code =
     /\b(AADSTS\d{4,9})\b/.exec(text) ??
@@ -130,7 +130,7 @@ function systemCodeOf(error: unknown): string | null {
   );
 }
 
-/** Returns a function that runs its works one after the other, for a library that has one HTTP client for the whole process. */
+/** Returns a function that runs its tasks one at a time, for a library that has one HTTP client for the whole process. */
 export function takingTurns(): <T>(work: () => Promise<T>) => Promise<T> {
   let last: Promise<unknown> = Promise.resolve();
   return (work) => {

@@ -61,7 +61,7 @@ export function azureTokens(
 /** Not `DefaultAzureCredential`, which runs az, azd and PowerShell. */
 function credentialOf(library: Library, login: AzureLogin, env: NodeJS.ProcessEnv, calls: Calls): TokenCredential {
   if (login === "managed-identity") {
-    // Else the library uses the workload identity, and its call to Entra ID would miss the proxy.
+    // Otherwise the library uses the workload identity, and its call to Entra ID would bypass the proxy.
     if (process.env.AZURE_FEDERATED_TOKEN_FILE) return credentialOf(library, "workload-identity", env, calls);
     metadataCalls = calls;
     const options = optionsOf((one) => (metadataCalls ?? calls).toMetadataService(one));
@@ -104,7 +104,7 @@ function optionsOf(send: Calls["toTokenEndpoint"]): TokenCredentialOptions {
       async sendRequest(request) {
         const { method, url, headers, body } = request;
         const answer = await send({ method, url: new URL(url), headers: headers.toJSON(), body: String(body ?? "") });
-        // The library's class for headers is in another package, so the request's own are filled anew.
+        // The library's header class is in another package, so the request's own headers are refilled.
         for (const [name] of [...headers]) headers.delete(name);
         for (const [name, value] of Object.entries(answer.headers)) headers.set(name, value);
         return { request, status: answer.status, headers, bodyAsText: answer.text };

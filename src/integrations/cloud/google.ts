@@ -29,7 +29,7 @@ async function obtain({ scopes }: GoogleIdentity, clock: Pick<Clock, "now">): Pr
     );
   return await attempt(source, async (calls) => {
     routeCalls(gaxios, calls);
-    // GKE's metadata server may not answer in a pod's first seconds, and the library would remember that for good.
+    // GKE's metadata server may not answer in a pod's first seconds, and the library would remember that permanently.
     gcpMetadata.resetIsAvailableCache();
     // Without a project, the library runs gcloud to find one. A token needs none.
     const client = await new GoogleAuth({ scopes: [...scopes], projectId: "unused" }).getClient();

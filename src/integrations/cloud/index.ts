@@ -1,5 +1,6 @@
-// Credentials of AWS, Google Cloud and Azure. No other folder may ask a metadata service.
-// Creating a signer or a token source loads no library and calls nobody; its first use does. No program is ever run.
+// Provides credentials for AWS, Google Cloud and Azure.
+// No other folder may call a metadata service. Creating a signer or a token source loads no library and makes no call
+// until its first use. No program is ever run.
 export { type AwsSigner, awsSigner } from "./aws-signer.ts";
 export { azureLoginIn, azureTokens } from "./azure.ts";
 export { eksTokens } from "./eks.ts";

@@ -1,7 +1,7 @@
 // Caches a credential until it expires or a server rejects it. Concurrent callers share one renewal.
 import type { Clock } from "../../core/ports/clock.ts";
 
-/** No credential could be had. The message holds no secret, so it may be shown and logged. */
+/** Thrown if no credential could be obtained. The message holds no secret, so it may be shown and logged. */
 export class CredentialError extends Error {
   override readonly name = "CredentialError";
 }

@@ -35,7 +35,7 @@ export function errorsIn(resource: JsonObject): Errors {
   ];
 }
 
-/** dataos-ctl fills these in from its shell; sent as they stand, they would be another manifest. */
+/** dataos-ctl fills these in from its shell. Sent unchanged, they would make a different manifest. */
 export function placeholdersIn(resource: JsonObject): Errors {
   return leavesOf(resource).flatMap(([path, value]) =>
     typeof value === "string" && /\$(\{|[A-Z_]{2})/.test(value)

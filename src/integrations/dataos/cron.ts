@@ -19,7 +19,7 @@ const named: ReadonlyMap<string, string> = new Map([
   ["@yearly", "0 0 1 1 *"],
 ]);
 
-/** Up to `count` moments after `afterMs`; none for what is no cron or no zone. */
+/** Returns up to `count` times after `afterMs`, or none if the cron or the zone is invalid. */
 function nextTimes(cron: string, zone: string, afterMs: number, count = 3): readonly number[] {
   const fields = (named.get(cron) ?? cron).trim().split(/\s+/);
   if (fields.length !== 5 || !isZone(zone) || !fields.every((one) => one.split(",").every((piece) => part.test(piece))))
@@ -46,7 +46,7 @@ function nextTimes(cron: string, zone: string, afterMs: number, count = 3): read
 
 export const isCron = (cron: string): boolean => nextTimes(cron, "UTC", 0, 1).length > 0;
 
-/** Node takes CST for Chicago; DataOS knows only the names of the tz database, in their own letters. */
+/** Node accepts CST for Chicago, but DataOS accepts only the names of the tz database, with their exact case. */
 export const isZoneName = (zone: string): boolean => /^(UTC|[A-Z][\w+-]*(\/[A-Z][\w+-]*)+)$/.test(zone) && isZone(zone);
 
 export const zoneIn = (entry: Json | undefined): string => textAt(entry, "timezone") || "UTC";

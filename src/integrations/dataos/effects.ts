@@ -34,7 +34,7 @@ function written(api: JsonApi, ref: Ref, { change, isDone, call }: Writing): Eff
   const isAsApproved = (live: JsonObject | null) =>
     (live === null ? "" : fingerprintOf(live)) === textAt(change.before, "fingerprint");
   return {
-    // A late first call could overwrite what somebody wrote after the second.
+    // A delayed first call could overwrite what somebody wrote after the second.
     again: "never",
     async look() {
       const live = await findResource(api, ref);

@@ -56,7 +56,7 @@ export function refOf(named: Named, { verb, only, isNameOptional }: Wanted): Ref
     const near = only ?? nearest(type, types);
     const says = types.includes(type) ? `dataos ${verb} does not work on a ${type}.` : `DataOS has no type “${type}”.`;
     const hint = `Use -t with one of ${(near.length > 0 ? near : types).join(", ")}.`;
-    // Another type is another resource, so a guess is offered only for a misspelt one.
+    // Another type means another resource, so a guess is offered only for a misspelt type.
     const [guess = "TYPE"] = types.includes(type) ? [] : nearest(type, only ?? types);
     return withFixes([{ type: guess }], refuse("bad-argument", says, hint));
   }

@@ -48,7 +48,7 @@ export function withoutSecrets(resource: JsonObject): JsonObject {
   return hide(resource, "", "open") as JsonObject;
 }
 
-/** `within`: below a key that speaks of secrets, where `data` and `files` hold them. */
+/** `within` is true below a secret-related key, where `data` and `files` hold secrets. */
 function hide(value: Json, key: string, place: "open" | "within" | "secret"): Json {
   if (Array.isArray(value)) return (value as readonly Json[]).map((one) => hide(one, isOfNames(key) ? "" : key, place));
   if (!isJsonObject(value)) {

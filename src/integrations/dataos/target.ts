@@ -52,15 +52,15 @@ export function dataosTarget(api: JsonApi, settings: DataosSettings): OpenedTarg
 }
 
 /**
- * One grant resource for each person and role, by a name of its own: at most 48 characters, `[a-z0-9]([-a-z0-9]*[a-z0-9])`. Two people
- * or roles never share one, however their names are written.
+ * Returns a unique grant name for each person and role: at most 48 characters, `[a-z0-9]([-a-z0-9]*[a-z0-9])`. Two
+ * people or roles never share one, however their names are written.
  */
 export function grantName(member: Member, role: string): string {
   const mark = createHash("sha256").update(`${member.id}\n${role}`, "utf8").digest("hex").slice(0, 32);
   return `countersign-${mark}`;
 }
 
-/** `approve: true` puts it in force; without it DataOS would ask its own people once more. */
+/** `approve: true` activates the grant. Without it, DataOS would ask its own approvers again. */
 function grantResource(name: string, member: Member, useCase: UseCase): Json {
   return {
     name,

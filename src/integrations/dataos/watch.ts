@@ -16,7 +16,7 @@ export type PollResult = GoalOutcome | ({ readonly kind: "waiting" } & Progress)
 
 export const waiting = (says: string, done = 0, total = 1): PollResult => ({ kind: "waiting", says, done, total });
 
-/** Soon at first, since most changes show at once; then as often as dataos-ctl refreshes. */
+/** The first poll is early, because most changes show at once. Later polls follow dataos-ctl's refresh rate. */
 const intervalMs = { firstMs: 100, maxMs: 5_000 };
 
 export function watchByPolling(see: () => Promise<PollResult>): NonNullable<Effect["follow"]> {
@@ -60,7 +60,7 @@ export const replicasText = (count: number): string => counted(count, "replica")
 
 export const isUnderWay = ({ status }: Runtime): boolean => /^(running|inprogress|pending)/.test(status);
 
-/** Tells one run from the next: by its start, else by its pods. "" before the first. */
+/** Identifies a run by its start time, or else by its pods. Returns "" before the first run. */
 export function runOf({ started, nodes }: Runtime): string {
   const pods = nodes.map(({ pod }) => pod).sort();
   return started || (pods.length === 0 ? "" : shortDigest(digestOf(pods)));
@@ -73,7 +73,7 @@ export function runEnd(api: JsonApi, ref: Ref, earlier: string): () => Promise<P
     const runtime = await readRuntime(api, ref);
     if (isRefusal(runtime)) return waiting(runtime.message);
     if ([earlier, ""].includes(runOf(runtime))) return waiting(`No new run of ${ref.name} has started.`);
-    // DataOS shows only the last run, and a later one's success is not this one's.
+    // DataOS shows only the last run, and a later run's success does not count for this one.
     ownStart ||= runtime.started;
     if ([ownStart, ""].includes(runtime.started)) return runStatus(ref, runtime);
     const says = `Another run of ${ref.name} started before the end of this one was seen.`;

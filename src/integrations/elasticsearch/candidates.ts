@@ -12,11 +12,11 @@ const maxWords = 3;
 const maxWordLength = 40;
 
 export interface SearchedFields {
-  /** Those that hold a line's text or message. */
+  /** The fields that hold a line's text or message. */
   readonly texts: readonly string[];
-  /** Those and the keys of JSON lines. */
+  /** Those fields, and the keys of JSON lines. */
   readonly all: readonly string[];
-  /** Those that are strings, with the indexes in which they are; null: in all. A pattern fails on any other type. */
+  /** The string fields, each with the indexes in which it is a string (null for all). A pattern fails on any other type. */
   readonly strings: ReadonlyMap<string, readonly string[] | null>;
   readonly areAll: boolean;
 }
@@ -71,14 +71,14 @@ export function candidateFilters(
   return [...(words.length === 0 ? [] : [anyOf([byText, unindexed])]), ...(level === null ? [] : [byLevel(level)])];
 }
 
-/** The longest pieces that an analyzer does not split. In scripts without blanks, each letter is one. */
+/** Returns the longest pieces that an analyzer does not split. In scripts without spaces, each letter is a piece. */
 function wordsIn(text: string): readonly string[] {
   const words = text.match(/[\p{Script=Latin}\p{Script=Cyrillic}\p{Script=Greek}0-9]+|\p{L}/gu) ?? [];
   const longest = [...new Set(words)].toSorted((a, b) => b.length - a.length);
   return longest.slice(0, maxWords).map((word) => word.slice(0, maxWordLength));
 }
 
-/** `lenient` passes over a field that can't hold the value, such as a number. */
+/** `lenient` skips a field that can't hold the value, such as a number field. */
 const matching = (fields: readonly string[], query: string, type = "best_fields"): JsonObject =>
   fields.length === 0 ? { match_none: {} } : { multi_match: { fields, query, type, lenient: true } };
 

@@ -24,11 +24,11 @@ export interface Client {
   perMinute(search: Search): Promise<Answer<CountedGroup>>;
   /** The names of the pods that fit the pattern; null if the server can't list all of them. */
   podNames(scope: Scope, pods: string): Promise<readonly string[] | null>;
-  /** What `_field_caps` says of all fields. */
+  /** Returns the `_field_caps` answer for all fields. */
   fields(): Promise<Json | null | Refusal>;
 }
 
-/** Less than the client waits for the whole answer. */
+/** This is shorter than the client's timeout for the whole answer. */
 const timeout = "7s";
 const sampledLines = 50;
 const maxPods = 5_000;
@@ -66,7 +66,8 @@ export function clientOf(api: JsonApi, layout: Layout, textFields: readonly stri
       const exact = exactPlace(search.scope, layout);
       const answer = await ask(search, {
         aggs: { exact: { filter: exact, aggs: { minutes } }, unsure: { filter: { bool: { must_not: [exact] } } } },
-        // Grouping by a field fails in every index that maps it as text, so some of the counted lines tell their origin.
+        // Grouping by a field fails in every index that maps it as text, so the origin is taken from a sample of the
+        // counted lines.
         post_filter: exact,
         size: sampledLines,
         _source: false,

@@ -1,4 +1,4 @@
-// Turns a document back into the line that its program wrote, and says whether that line has a text.
+// Turns a document back into the line that its program wrote, and checks whether that line contains a text.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { LogLine } from "../../core/ports/log-search.ts";
 import { type Origin, originOf } from "../system/log-origin.ts";
@@ -51,7 +51,7 @@ function without(object: JsonObject, fields: readonly string[], above = ""): Jso
   return Object.fromEntries(entries);
 }
 
-/** Each value that is no object, with its field. */
+/** Lists each value that is not an object, with its field. */
 export function leavesOf(value: Json, path = ""): readonly (readonly [string, Json])[] {
   if (Array.isArray(value)) return (value as readonly Json[]).flatMap((one) => leavesOf(one, path));
   if (!isJsonObject(value)) return [[path, value]];
@@ -89,7 +89,7 @@ function lineOf(hit: Json, own: JsonObject, layout: Layout, textFields: readonly
     // A shipper that merges a JSON line into the document leaves no field with all of it.
     text: field === undefined ? (isEmpty ? "" : JSON.stringify(own)) : String(text),
     own,
-    // Beside a text, `time` is the container runtime's.
+    // Next to a text field, `time` comes from the container runtime.
     keys: field === undefined ? {} : without(own, [field, "time"]),
   };
 }

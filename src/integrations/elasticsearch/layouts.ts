@@ -8,7 +8,7 @@ import { type Fields, layoutsAmong, levelsAmong, type NamedFields } from "../sys
 export interface Layout extends Fields {
   /** What is searched, as configured. */
   readonly pattern: string;
-  /** Those of the pattern that have this layout; null: all. */
+  /** The indexes of the pattern that have this layout. null means all. */
   readonly indexes: readonly string[] | null;
   readonly time: string;
   /** The time fields that come before this one, and that its lines therefore lack. */
@@ -19,7 +19,7 @@ export interface Layout extends Fields {
 
 /** Vector writes `timestamp` unless it writes to a data stream. */
 export const usualTimes = ["@timestamp", "timestamp"];
-/** Container runtimes and many programs write this one besides, so it counts only in an index without the others. */
+/** Container runtimes and many programs write this field in addition, so it counts only in an index without the others. */
 export const lastTime = "time";
 
 export interface Asked {
@@ -91,7 +91,7 @@ function layoutsOfIndex(types: ReadonlyMap<string, string>, { title, named, time
   );
 }
 
-/** Gives no names: an index may be named after another team's namespace. */
+/** Names no index, because an index may be named after another team's namespace. */
 function unsearched(same: readonly Refusal[]): string {
   const { message = "", hint = "" } = same[0] ?? {};
   const why = message.replace(/ in its logs\.$/, " there.");

@@ -1,5 +1,6 @@
-// Finds the lines that have a text or a level. An index knows only words, so the bot reads lines and looks itself:
-// all of the newest, and of the older ones those that the index finds.
+// Finds the lines that have a text or a level.
+// An index knows only words, so the bot reads lines and checks them itself: all of the newest, and the older ones that
+// the index finds.
 import type { LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { tooLarge } from "../https/get.ts";
@@ -11,16 +12,16 @@ import { grepFor, leavesOf, type StoredLine } from "./document.ts";
 import type { Layout } from "./layouts.ts";
 import type { Scope } from "./query.ts";
 
-/** Read whatever they say. */
+/** This many of the newest lines are read, whatever they contain. */
 export const newestLines = 2_000;
-/** Read of those that the index finds. */
+/** This many of the lines that the index finds are read. */
 const candidateLines = 3_000;
 /** With a shipper's fields, a line takes up to some 5 kB of the 4 MB that an answer may have. */
 const pageSize = 500;
 const maxCalls = 12;
 /** A slow server gets no further call for the same lines after this time. */
 const maxReadMs = 30_000;
-/** The server's count stands in for the bot's own where at least this part of its lines were right. */
+/** The server's count replaces the bot's own if at least this share of its lines matched. */
 const minPrecision = 0.9;
 
 export interface Scanning {
@@ -81,7 +82,7 @@ async function scanOlder(
   // Patterns are slow on a large index, and whole words are better than nothing.
   const hasFailed = isRefusal(first.read) || first.read.warnings.length > 0;
   const second = hasPatterns && hasFailed ? await attempt(false) : first;
-  // A shard that fails either way is no reason to do without them.
+  // A shard that fails either way is no reason to drop the patterns.
   const isBetter =
     isRefusal(first.read) || (!isRefusal(second.read) && `${second.read.warnings}` !== `${first.read.warnings}`);
   const { search, withPatterns, read } = isBetter ? second : first;

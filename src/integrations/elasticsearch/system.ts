@@ -1,4 +1,4 @@
-// Defines Elasticsearch and OpenSearch as a log source: its settings, and which way a search takes.
+// Defines Elasticsearch and OpenSearch as a log source: its settings, and how a search is run.
 
 import * as s from "../../core/config/settings.ts";
 import { at } from "../../core/json/json.ts";
@@ -13,7 +13,7 @@ import { clientOf, forbidsPatterns } from "./client.ts";
 import { type Layout, lastTime, layoutsIn, usualTimes } from "./layouts.ts";
 import { countsOf, type Scanned, scan } from "./scan.ts";
 
-/** Of Elastic's own shippers. */
+/** The indexes of Elastic's own shippers. */
 const elasticIndexes = "logs-*,filebeat-*";
 const usualIndexes = `${elasticIndexes},logstash-*,fluent-bit*,fluentd*,vector-*,ss4o_logs-*`;
 
@@ -80,7 +80,7 @@ function searching(api: JsonApi, { index, textFields, timeField }: Settings): Lo
         isPlain(sought) && (await client(layout).lines({ scope: sought, filters: [] }, { from: 0, size: max }));
       const read = all === false || forbidsPatterns(all) ? await scanned(sought, layout) : all;
       if (isRefusal(read)) return read;
-      // The rest of a document goes no further.
+      // The rest of a document is dropped here.
       const found = read.found.map(({ atMs, namespace, cluster, pod, text }) => ({
         atMs,
         namespace,
@@ -101,5 +101,5 @@ function searching(api: JsonApi, { index, textFields, timeField }: Settings): Lo
   };
 }
 
-/** Whether every line of the scope is sought, which the server finds by itself. */
+/** Whether the search wants every line in the scope, which the server can find by itself. */
 const isPlain = ({ text, level }: LogSearchQuery): boolean => text.trim() === "" && level === null;

@@ -44,7 +44,7 @@ async function send(
 const refused = (refusal: Refusal): SendOutcome => ({ kind: "refused", refusal });
 
 function outcomeOf(api: JsonApi, answer: JsonAnswer): SendOutcome {
-  // Many a server redirects after it has done the work.
+  // Many servers redirect after they have done the work.
   if (answer.kind === "refused" && answer.why === redirected)
     return { kind: "unknown", says: `${api.system}: ${redirected}` };
   const { status, text = "" } = answer;

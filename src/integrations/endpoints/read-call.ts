@@ -19,7 +19,7 @@ export function readMethod(text: string): (typeof methods)[number] | Refusal {
   );
 }
 
-/** Refused, never tidied: servers and proxies differ in what they decode, and how often. */
+/** Such paths are refused, never normalised, because servers and proxies differ in what they decode, and how often. */
 const faults: readonly (readonly [RegExp, string])[] = [
   [/^(?!\/)/, "must begin with a slash"],
   [/\/\//, "must not have two slashes in a row"],
@@ -41,7 +41,7 @@ export function readPath(text: string): string | Refusal {
 /** `/` is the configured URL itself, which may end without a slash. */
 export const belowUrl = (path: string): string => path.replace(/^\/(?=\?|$)/, "");
 
-/** Wrapped, since a body may look like a refusal. */
+/** The result is wrapped, because a body may look like a refusal. */
 export function readBody(text: string): { readonly body: Json } | Refusal {
   let isExact = true;
   const read = readJson(text, jsonLimits.usual, (_key, value) => {

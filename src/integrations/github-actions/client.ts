@@ -20,7 +20,7 @@ export interface Repository {
   read(path: string, what: string, query?: Query): Promise<Json | Refusal>;
   /** The list under `key`, of all pages. */
   list(path: string, key: string, query?: Query): Promise<readonly Json[] | Refusal>;
-  /** Sent once. */
+  /** Never retries. */
   post(path: string, body: Json, signal?: AbortSignal): Promise<Posted>;
 }
 

@@ -24,7 +24,7 @@ export function dispatchEffect(repo: Repository, input: JsonObject, key: EffectK
     const runs = await readRuns(repo, workflow, { event: "workflow_dispatch", per_page: "100" });
     return isRefusal(runs) ? runs : runs.findLast(({ title }) => title.includes(key));
   };
-  // Kept, since newer runs push it off the list.
+  // Keep it, because newer runs push it off the list.
   let foundId: number | undefined;
   const find = async (says: string): Promise<Run | GoalOutcome | Refusal> => {
     const id = /^Started run (\d+)\.$/.exec(says)?.[1] ?? foundId;
@@ -44,7 +44,7 @@ export function dispatchEffect(repo: Repository, input: JsonObject, key: EffectK
     async look() {
       const run = await marked();
       if (run !== undefined) return isRefusal(run) ? run : "done";
-      // A branch that moved says nothing about a call whose answer was lost, so `send` checks it.
+      // A moved branch does not show whether a call with a lost answer arrived, so `send` checks the branch.
       return "undone";
     },
     async send(deadlineMs) {

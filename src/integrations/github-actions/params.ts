@@ -6,7 +6,7 @@ import { oneLine } from "../../core/text/one-line.ts";
 import { visible } from "../../core/text/visible.ts";
 import { flag, wordOf } from "../../core/verbs/params.ts";
 
-/** Without backticks, so that a commit's subject can't pass for a command of ours. */
+/** Removes backticks, so that a commit's subject can't pass for one of the bot's commands. */
 export const safeLine = (text: string): string =>
   oneLine(visible(redact(text.split(/\r?\n/, 1)[0] ?? "")).replaceAll("`", "'"), 100);
 

@@ -14,7 +14,7 @@ export async function waitingIn({ repo, run }: FoundRun): Promise<readonly Waiti
   const pending = await repo.read(`/actions/runs/${run.id}/pending_deployments`, `run ${run.id}`);
   if (isRefusal(pending)) return pending;
   const userIds = [run.triggeringActor, run.actor].flatMap((login) => userOf(github, login) ?? []);
-  // GitHub names whoever last changed the schedule, and that person has asked for nothing today.
+  // GitHub names the person who last changed the schedule, who did not request this run.
   const isUnattended = run.event === "schedule" && run.attempt === 1;
   // One workflow can start another, and GitHub then names a bot or the starter of the first.
   const mayBeChained = run.event === "workflow_run" || run.actor.endsWith("[bot]");

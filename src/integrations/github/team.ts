@@ -24,7 +24,7 @@ export class Team {
     this.#path = `${this.#orgPath}/teams/${encodeURIComponent(slug)}`;
   }
 
-  /** A pending invitation is no membership. Members of child teams are members too, which only those teams can end. */
+  /** A pending invitation is not a membership. Members of child teams are members too, which only those teams can end. */
   async observe(login: string): Promise<Membership | Refusal> {
     const read = await this.#api.read(this.#membership(login));
     if (isRefusal(read)) return read;

@@ -72,7 +72,7 @@ function rowOf({ title, folder, url }: Linked): readonly Piece[] {
   return [{ kind: "text", text: [name, ...(folder === "" ? [] : [`, in ${folder}`])] }];
 }
 
-/** Absent: nothing was typed. */
+/** Returns nothing if no target was typed. */
 function placeOf(target: Target | undefined): Pick<PagePlace, "namespace" | "object"> {
   if (target?.kind === "namespace") return { namespace: target.namespace, object: null };
   if (target?.kind !== "object") return { namespace: null, object: null };

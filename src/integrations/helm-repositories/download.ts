@@ -8,7 +8,7 @@ import type { FileAnswer, FileRequest, JsonApi } from "../https/json.ts";
 export const maxArchiveBytes = 20_000_000;
 const maxRedirects = 5;
 
-/** Only the configured host gets the credential: archives often lie in a storage service. */
+/** Only the configured host gets the credential, because archives are often in a storage service. */
 export async function download(api: JsonApi, address: URL, ask: FileRequest): Promise<FileAnswer | Refusal> {
   let url = address;
   for (let step = 0; step <= maxRedirects; step += 1) {

@@ -20,7 +20,7 @@ export async function imageLabels(
   api: JsonApi,
   { repository, version }: ImageVersion,
 ): Promise<Record<string, string>> {
-  // Whoever writes a workload chooses both, and they become parts of an address.
+  // A workload's author chooses both, and they become parts of a URL.
   const [, host, path] = /^([^/]+)((?:\/[a-z0-9][a-z0-9._-]*)+)$/.exec(repository) ?? [];
   if (host !== api.base.host || path === undefined || !/^\w[\w.:-]*$/.test(version)) return {};
   const urlOf = (rest: string): URL => new URL(`/v2${path}/${rest}`, api.base);

@@ -6,5 +6,5 @@ import { sectioned, system } from "./system.ts";
 
 export const helmRepositories: AnySystem = system;
 
-/** Whoever chooses where charts come from chooses what an upgrade runs. */
+/** Anyone who chooses where charts come from chooses what an upgrade runs. */
 export const helmRepositoriesSection: Section = sectionOf(sectioned);

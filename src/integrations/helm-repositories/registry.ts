@@ -42,9 +42,9 @@ export async function fetchChart(api: JsonApi, chart: ChartVersion): Promise<Cha
 
 interface SignedIn {
   readonly answer: FileAnswer;
-  /** For further calls about the same chart. */
+  /** The credential for further calls about the same chart. */
   readonly as: NonNullable<FileRequest["as"]>;
-  /** The registry knows who asks, and denies it. Many say so of a name that does not exist. */
+  /** The registry authenticated the caller and denied access. Many registries answer so for a name that does not exist. */
   readonly isHidden: boolean;
 }
 

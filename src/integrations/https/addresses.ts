@@ -2,7 +2,7 @@
 // Source: RFC 6890, the special-purpose registries of IANA.
 import { BlockList, isIPv6 } from "node:net";
 
-/** Metadata services, broadcasts and the like: never, whatever the configuration says. */
+/** Metadata services, broadcast addresses and the like are always blocked, whatever the configuration says. */
 const alwaysBlocked = listOf(
   ["0.0.0.0/8", "169.254.0.0/16", "192.0.0.0/24", "224.0.0.0/4", "240.0.0.0/4"],
   ["::/128", "fe80::/10", "ff00::/8", "fd00:ec2::254/128", "64:ff9b::/96", "64:ff9b:1::/48", "2002::/16", "2001::/32"],
@@ -26,7 +26,7 @@ export interface AddressRules {
   readonly onlyPrivate?: boolean;
 }
 
-/** Why an address may not be connected to, or null. IPv4 written as IPv6 is judged as the IPv4 that it is. */
+/** Returns why connecting to an address is forbidden, or null. An IPv4 address in IPv6 notation is checked as IPv4. */
 export function checkIpAddress(
   address: string,
   { privateAddresses, onlyPrivate = false }: AddressRules,

@@ -5,7 +5,10 @@ import { redact } from "../../core/secrets/secrets.ts";
 /** Longer than any parser's message, shorter than a page. */
 const maxLength = 300;
 
-/** Where APIs put it: Prometheus and Alertmanager, PagerDuty, Elasticsearch, GitHub and Grafana, SCIM (RFC 7644) and RFC 9457. */
+/**
+ * The fields in which APIs put the message: Prometheus and Alertmanager, PagerDuty, Elasticsearch, GitHub and Grafana,
+ * SCIM (RFC 7644) and RFC 9457.
+ */
 const messagePaths = [
   ["error"],
   ["error", "message"],

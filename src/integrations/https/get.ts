@@ -50,7 +50,7 @@ export const redirected = "it answered with a redirect, which is not followed";
 
 export type CallResult = GetResult | { readonly kind: "unanswered"; readonly why: string };
 
-/** Never throws. Without a proxy the name is resolved once, and what it resolves to is what is connected to. */
+/** Never throws. Without a proxy the name is resolved once, and the connection uses that address. */
 export async function get(url: URL, getting: GetOptions): Promise<GetResult> {
   const called = await call(url, { ...getting, method: "GET" });
   return called.kind === "unanswered" ? failed(called.why) : called;
@@ -114,12 +114,12 @@ async function dispatcherFor(url: URL, calling: CallOptions, signal: AbortSignal
   });
 }
 
-/** In TLS 1.3 a server turns a client's certificate away only after the client has begun to send. It reads none of that. */
+/** In TLS 1.3 a server rejects a client's certificate only after the client has begun to send. It reads none of that data. */
 const certificateRefused = /^ERR_SSL_.*_ALERT_(.*CERTIFICATE|UNKNOWN_CA)/;
 
 const codeOf = (error: unknown): string => String((error as NodeJS.ErrnoException | null)?.code ?? "");
 
-/** Without TLS only where the configuration allows a private network, and only there. */
+/** Plain http is allowed only if the configuration allows a private network, and only into that network. */
 function allowedFor(url: URL, { privateAddresses }: GetOptions): AddressRules {
   return { privateAddresses, onlyPrivate: url.protocol === "http:" };
 }

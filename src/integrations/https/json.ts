@@ -62,7 +62,7 @@ export interface JsonRequest {
   readonly isRead?: boolean;
   /** A deadline shared with other calls. */
   readonly signal?: AbortSignal;
-  /** For a list that has no pages and no way to ask for less. */
+  /** A higher limit, for a list that has no pages and no way to ask for less. */
   readonly maxBytes?: number;
   /** Default: 8 s. */
   readonly timeoutMs?: number;
@@ -102,7 +102,7 @@ export class JsonApi {
     return this.#settings.system;
   }
 
-  /** It may hold a secret. */
+  /** The path may hold a secret. */
   get base(): URL {
     return new URL(this.#settings.base);
   }
@@ -133,7 +133,7 @@ export class JsonApi {
     if (called.kind !== "answer") return this.unreachable(called.why);
     if (called.status < 400) return { ...seen, status: called.status, refusal: null };
     const text = withoutSecrets(this.#redacted(called.text), token === null ? [] : [token]);
-    // Only the configured server's own words are shown: it may name any other address.
+    // Only the configured server's own error text is shown, because a redirect may point anywhere.
     const says = url.origin === this.base.origin ? serverErrorMessage(tryJson(text) ?? null, text) : "";
     return { ...seen, status: called.status, refusal: this.#refusalOf({ ...called, says }).refusal };
   }
@@ -211,7 +211,7 @@ export class JsonApi {
     const read = await readLargeJson(text, jsonLimits.outsideSystem);
     const body = read.kind === "json" ? read.value : null;
     const { status } = called;
-    // Of a write and of an error, the status tells enough. Plain text can have any brackets.
+    // For a write or an error, the status is enough. Plain text can contain any brackets.
     if (read.kind === "over-limit" && isRead && status < 300 && /^\s*[[{]/.test(text)) return this.#overLimit(read);
     // A server that failed in the middle may have done it.
     if (status >= 500 && !isRead) return { kind: "unknown", says: `${system} answered ${status}`, status, text };
@@ -284,7 +284,7 @@ export class JsonApi {
   #refusalOf({ status, retryAfter, says }: { status: number; retryAfter: string; says: string }) {
     const no = (why: string) => ({ refusal: this.says(why), why, status, says });
     const away = (why: string) => ({ refusal: this.unreachable(why), why, status, says });
-    // Loki, Mimir, Cortex and Tempo say so when they get no X-Scope-OrgID (grafana/dskit, user/id.go).
+    // Loki, Mimir, Cortex and Tempo give this error when they get no X-Scope-OrgID (grafana/dskit, user/id.go).
     if (/\bno org id\b/.test(says)) {
       const refused = no("it wants a tenant");
       const hint = "The admin of the bot names it in the configuration, as tenant.";

@@ -1,4 +1,4 @@
-// Resolves the name of a configured URL and holds it to the address rules, for a direct call and behind a proxy.
+// Resolves the host of a configured URL and checks it against the address rules, for direct calls and behind a proxy.
 import dns, { type LookupAddress, type LookupOptions } from "node:dns";
 import { isIP, type LookupFunction } from "node:net";
 import { type AddressRules, checkIpAddress } from "./addresses.ts";
@@ -27,10 +27,9 @@ export function guardedLookup(allowed: AddressRules): LookupFunction {
 const lookupMs = 2_000;
 
 /**
- * What a proxy is asked to connect to. Throws `AddressRefused`.
- *
- * The proxy resolves a name again and may get another address. With https that reaches nothing, because the certificate
- * must be the name's, and proxies filter by name. Plain http has no such proof, so the proxy gets the checked address.
+ * Returns the target that a proxy is asked to connect to. Throws `AddressRefused`. The proxy resolves a name again and
+ * may get another address. With https that is harmless, because the certificate must match the name, and proxies filter
+ * by name. Plain http has no such proof, so the proxy gets the checked address.
  */
 export async function tunnelTargetOf(url: URL, allowed: AddressRules, signal: AbortSignal): Promise<string> {
   const host = hostOf(url);

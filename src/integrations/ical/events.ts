@@ -6,7 +6,7 @@ import { defineZones } from "./zones.ts";
 /** One occurrence of an event. */
 export interface Occurrence {
   readonly title: string;
-  /** E-mail addresses of those who attend and have not declined, in small letters. */
+  /** The lower-case e-mail addresses of the attendees who have not declined. */
   readonly attendees: readonly string[];
   readonly from: number;
   readonly until: number;
@@ -19,14 +19,14 @@ export interface TimeRange {
 
 export interface CalendarEvents {
   readonly occurrences: readonly Occurrence[];
-  /** What may have been read otherwise than it was meant, each a sentence. */
+  /** One sentence for each thing that may have been misread. */
   readonly warnings: readonly string[];
 }
 
 /** Recurrences are expanded from the first one. A calendar with more than this many is not an on-call schedule. */
 const maxRepetitions = 100_000;
 
-/** Throws for a text that is no calendar, and for one that repeats too often. Cancelled events are left out. */
+/** Throws if the text is not a calendar, or repeats too often. Cancelled events are left out. */
 export function eventsIn(text: string, wanted: TimeRange): CalendarEvents {
   const calendar = ICAL.Component.fromString(withPlainLines(text));
   if (calendar.name !== "vcalendar") throw new Error("it is no calendar");

@@ -25,7 +25,7 @@ class IanaZone extends ICAL.Timezone {
 }
 
 export interface CalendarZones {
-  /** Of dates, and of times without a zone. */
+  /** The zone for dates, and for times without a zone. */
   readonly usual: string;
   readonly warnings: readonly string[];
 }

@@ -42,7 +42,7 @@ function searching(api: JsonApi, page: string | undefined): TraceSystem {
     async search(wanted) {
       const read = await api.read("/api/v3/traces", { query: queryOf(wanted) });
       if (isRefusal(read)) return read;
-      // 404: it found none.
+      // A 404 means that it found no trace.
       if (read === null) return { found: [], warnings: [] };
       if (!isJsonObject(at(read, "result"))) return api.unreachable("its answer is not understood");
       return { found: spansIn(listAt(read, "result", "resourceSpans")), warnings: [] };

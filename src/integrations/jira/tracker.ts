@@ -37,7 +37,7 @@ export function jiraTracker(api: JsonApi, settings: TrackerSettings): Tracker {
       return createdBy(api, await api.send({ method: "POST", path: `${root}/issue`, body: { fields } }), ticketOf);
     },
     async find(marker) {
-      // Not by a label: a project may not have that field.
+      // This does not use a label, because a project may lack that field.
       const jql = `project = "${project}" AND description ~ "${marker}" ORDER BY created ASC`;
       const read = await mustRead(api, `${root}/${search}`, "search", { jql, fields: "summary", maxResults: "1" });
       if (isRefusal(read)) return read;

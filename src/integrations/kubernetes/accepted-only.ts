@@ -10,14 +10,17 @@ const checkAgainAfterMs = 100;
 const confirmedForMs = 1_000;
 
 export interface AcceptedOnly {
-  /** Asks for the next write ahead of the read that guards it. Between the two, the object would have time to change. */
+  /**
+   * Checks the cluster's identity for the next write, before the read that guards it. A check between the two would
+   * give the object time to change.
+   */
   confirm(): Promise<Refusal | null>;
   wrap(http: Http): Http;
 }
 
 /**
- * For each write the cluster is asked who it is: a gateway or a rotated token can lead elsewhere at any time. Reads,
- * dry runs and reviews go by the last answer.
+ * Checks the cluster's identity before each write, because a gateway or a rotated token can lead to another cluster at
+ * any time. Reads, dry runs and reviews use the last result.
  */
 export function acceptedOnly(identity: Identity, clock: Clock): AcceptedOnly {
   let confirmedAt = Number.NEGATIVE_INFINITY;

@@ -52,7 +52,7 @@ export class AppCache {
       listing: () => rows.clear(),
       listed: () => undefined,
       put(app) {
-        // The clone lets go of the long messages that the row's texts were cut from.
+        // Cloning frees the long messages from which the row's texts were sliced.
         rows.set(textAt(app, "metadata", "uid"), structuredClone(appRow({ ...app, kind })));
         if (rows.size > maxApps) drop();
       },

@@ -38,13 +38,13 @@ export class WorkloadCache {
   readonly #namespaces = new Map<string, NamespaceRows>();
   readonly #nodes = new Map<string, { node: KubeObject; mark: number }>();
   readonly #sources: Source[] = [];
-  /** Whether the server answered when it was last asked, and when it last did; in ms. */
+  /** Whether the server answered the last call, and when it last answered, in ms. */
   #isAnswering = true;
   #answeredAt = 0;
   #whole: Whole | null = null;
   #nodeCounts: Overview["nodes"] = null;
   #names: readonly string[] | null = null;
-  /** Overviews computed in this second. Any news from the server clears them. */
+  /** The overviews computed in this second. Any event from the server clears them. */
   readonly #answered = new Map<string, Overview>();
   #answeredIn = 0;
 
@@ -121,9 +121,8 @@ export class WorkloadCache {
   }
 
   /**
-   * Returns null until every collection was listed. With a `sight`, includes only what it allows.
-   * Returns the same object within a second, unless the server sent news, so callers may cache what they render from
-   * it.
+   * Returns null until every collection was listed. With a `sight`, it includes only what that allows. Returns the same
+   * object within a second unless the server sent an event, so callers may cache what they render from it.
    */
   overview(scope: OverviewScope, sight: CacheVisibility | null = null): Overview | null {
     if (!this.isWarm) return null;

@@ -128,7 +128,7 @@ function clusterFor(shared: Shared, caller: Caller): Cluster {
     table: (query) => table(api, query),
     logs: (query) => logs(api, query),
   });
-  // The bot takes a missing object as proof, such as of a grant's end. In another cluster it is missing too.
+  // The bot treats a missing object as proof, such as of a grant's end. In a different cluster it would be missing too.
   const readAsBot: Cluster["read"] = async (object) => {
     const live = await readAt(reader, object);
     const uid = live === null ? await identity.refresh() : "";

@@ -36,7 +36,7 @@ export interface ClustersOptions {
   /** Stores recent changes across restarts. Without it they are lost at shutdown. */
   readonly keptChanges?: RecentChangesStore;
   readonly ownSecrets?: OwnSecrets;
-  /** Asked before each write, and whenever the caches are filled anew. */
+  /** Called before each write, and whenever the caches are refilled. */
   readonly checkIdentity?: CheckIdentity;
 }
 
@@ -45,7 +45,7 @@ export interface OpenClusters extends Clusters {
   start(): void;
   /** The address of each API server. */
   addresses(): ReadonlyMap<string, string>;
-  /** Asks each cluster who it is, for `checkIdentity`. Waits only briefly for one that does not answer. */
+  /** Reads each cluster's identity, for `checkIdentity`. Waits only briefly for one that does not answer. */
   identify(): Promise<void>;
   /** How fresh each cluster's cache is. Cheap: it makes no call. */
   caches(): ReadonlyMap<string, CacheFreshness>;
@@ -99,7 +99,7 @@ export async function openClusters(options: ClustersOptions): Promise<OpenCluste
   };
 }
 
-/** Each cluster as this caller sees it; the same object however often it is asked for. */
+/** Returns each cluster as this caller sees it. Repeated calls return the same object. */
 function viewOf(opened: ReadonlyMap<string, Opened>, caller: Caller): Clusters {
   const seen = new Map<string, Cluster>();
   return {
@@ -172,14 +172,14 @@ async function fill(opened: Opened, signal: AbortSignal, warm: PromiseWithResolv
       ...sink,
       listed: () => {
         sink.listed();
-        // A cluster that answers at last, or has lost its history, may be another one.
+        // A cluster that answers again, or has lost its history, may be a different one.
         if (resource === "pods")
           identified = identified.then((isKnown) => (isKnown && listings++ === 0) || identify(opened, signal));
         if (cache.isWarm) warm.resolve();
       },
     };
     const backOff = new BackOff(api.timing, parts.random);
-    // A signal of its own: the many waits of all clusters on one would look like a leak of listeners.
+    // Use a separate signal, because the waits of all clusters on one signal would look like a listener leak.
     const mayBeForbidden = path === "/api/v1/nodes";
     await reflect({ api, clock, log, backOff, path, sink: telling, mayBeForbidden }, AbortSignal.any([signal]));
   });

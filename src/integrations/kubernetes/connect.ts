@@ -85,7 +85,7 @@ async function open(
   const signIn = signInBy({ authority: authorityOf(cluster), clock, closed: closing.signal });
   const fixed = withoutPlugin(config, cluster, url.protocol === "http:");
   const endpoint = endpointOf(cluster, publicServer);
-  // People get the authority in their kubeconfigs.
+  // The certificate authority goes into people's kubeconfigs.
   unlessOwn(own, { value: endpoint.certificateAuthority ?? "" }, `the certificate authority of ${cluster.name}`);
   const checked = withoutOwnSecrets(own);
   const route = url.protocol === "http:" ? direct : { proxyUrl: cluster.proxyUrl ?? "", tls: await tlsOf(fixed) };
@@ -156,7 +156,7 @@ function endpointOf(cluster: Cluster, publicServer: ClusterConfig["publicServer"
   };
 }
 
-/** From the kubeconfig itself or from the file that it names. */
+/** Reads the certificate authority from the kubeconfig, or from the file that it names. */
 function authorityOf(cluster: { readonly caData?: string; readonly caFile?: string }): string | null {
   if (cluster.caData !== undefined && cluster.caData !== "") return Buffer.from(cluster.caData, "base64").toString();
   return cluster.caFile === undefined || cluster.caFile === "" ? null : readLimited(cluster.caFile).toString();

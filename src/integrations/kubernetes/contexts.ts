@@ -22,7 +22,7 @@ export interface KubeContext {
   /** The server with its proxy and TLS name. Two contexts with one route may still reach two clusters. */
   readonly route: string;
   readonly isCurrent: boolean;
-  /** Absolute. */
+  /** An absolute path. */
   readonly file: string;
   readonly signIn: ContextSignIn;
 }

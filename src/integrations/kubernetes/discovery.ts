@@ -72,7 +72,7 @@ export class Discovery {
     if (isRefusal(known)) return known;
     const found = among(known);
     if (found.length > 0) return { found, all: known };
-    // Not more often than once in two seconds, whatever people type.
+    // Refresh at most once in two seconds, whatever people type.
     const fresh = await this.kinds(2_000);
     return isRefusal(fresh) ? fresh : { found: among(fresh), all: fresh };
   }

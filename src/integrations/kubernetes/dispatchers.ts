@@ -20,7 +20,10 @@ const keepReplacedMs = 15 * 60_000;
 export class Dispatchers {
   readonly #route: Route;
   readonly #clock: Clock;
-  /** With the time of the replacement. They are not closed then: after `close`, undici's `destroy` would not end a watch. */
+  /**
+   * Replaced dispatchers, with the time of replacement. They are not closed then, because after `close`, undici's
+   * `destroy` would not end a watch.
+   */
   readonly #replaced = new Map<Dispatcher, number>();
   #current: Dispatcher;
   #cert: string | undefined;
@@ -33,7 +36,7 @@ export class Dispatchers {
     this.#current = dispatcherOf(route);
   }
 
-  /** kubectl breaks the old connections. Here their calls may end, so that a write does not lose its answer. */
+  /** kubectl breaks the old connections. Here their calls may finish, so that a write does not lose its answer. */
   for(client: Credential["client"]): Dispatcher {
     if (client?.cert === this.#cert || this.#isClosed) return this.#current;
     const now = this.#clock.now();

@@ -99,7 +99,7 @@ export class Expiries {
     if (scope.kind === "workload" || this.#kept.size === 0) return [];
     const now = this.#now();
     if (this.#due === null || now >= this.#due.until) {
-      // A Certificate stands for its Secret.
+      // A Certificate represents its Secret.
       const both = ["Secret", "Certificate"].flatMap((kind) => [...(this.#kept.get(kind)?.values() ?? [])]);
       const each = [...new Map(both.map((one) => [one.secret, one])).values()];
       this.#due = {

@@ -35,7 +35,7 @@ function faultOf(field: string, message: string): FieldFault {
   return { field, says: value.length > maxValue ? `is refused: ${detail}` : `can't be ${visible(value)}: ${detail}` };
 }
 
-/** `failed to create typed patch object (…): errors:`, and a line each; a single one stands in the same line. */
+/** Parses `failed to create typed patch object (…): errors:` with one line per error. A single error is on the same line. */
 function schemaFaults(message: string): readonly FieldFault[] {
   const listed = /^failed to create typed patch object \(.*?\): (?:errors:\n)?(.*)$/s.exec(message)?.[1] ?? "";
   return listed.split("\n").flatMap((line) => {

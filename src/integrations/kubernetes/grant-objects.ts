@@ -121,7 +121,7 @@ export class GrantObjects {
     const preconditions = uid === null ? {} : { preconditions: { uid } };
     const body = canonicalJson({ apiVersion: "v1", kind: "DeleteOptions", ...preconditions });
     const answer = await this.#sent({ method: "DELETE", path, contentType: "application/json", body });
-    // 404: gone. 409: the uid is another's, so what was to go is gone.
+    // 404 means that it is gone. 409 means that the name has another uid, so the original object is gone too.
     if (answer.status !== 404 && answer.status !== 409) bodyOf(answer, `delete ${path}`);
   }
 

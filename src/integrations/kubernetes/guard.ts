@@ -12,9 +12,9 @@ export interface Versions {
 const annotationPointer = `/metadata/annotations/${requestAnnotation.replaceAll("~", "~0").replaceAll("/", "~1")}`;
 
 /**
- * The body as sent. Adds: uid and resourceVersion of the fresh object, as the guard says, and the annotation that names the
- * request where the object itself is written (not its subresources). Throws when a guard needs a fresh object and there is
- * none, or when the body is not of the guard's form: such a call could not be guarded.
+ * Returns the body to send. It adds the fresh object's uid and resourceVersion as the guard requires, and the request's
+ * annotation unless a subresource is written. Throws if a guard needs a fresh object and there is none, or if the body
+ * does not fit the guard, because such a call could not be guarded.
  */
 export function guardedBody(call: Call, versions: Versions): string {
   const annotates = !isSubresource(call.path);

@@ -8,7 +8,7 @@ import { parseClusterJson } from "./request.ts";
 
 export const maxReleaseBytes = 16_000_000;
 
-/** From `data.release` of its Secret, secrets included. */
+/** Decodes `data.release` of the release's Secret. The result includes secrets. */
 export function readHelmRelease(base64: string): JsonResult {
   try {
     return readJson(unpack(base64), jsonLimits.helmRelease);

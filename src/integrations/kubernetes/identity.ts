@@ -18,7 +18,7 @@ export type CheckIdentity = (answered: AnsweredCluster) => Promise<Refusal | nul
 
 type Limits = Partial<Pick<ApiRequest, "deadlineMs" | "signal">>;
 
-/** The same for new credentials, a new CA or a new address. Different for two clusters behind one gateway. */
+/** The uid stays the same with new credentials, a new CA or a new address. It differs for two clusters behind one gateway. */
 export async function readClusterUid(api: Api, limits: Limits = {}): Promise<string | Refusal> {
   const answer = await api.send({ method: "GET", path, query: {}, deadlineMs: api.timing.callMs, ...limits });
   if (isRefusal(answer)) return answer;

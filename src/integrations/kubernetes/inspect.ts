@@ -21,15 +21,18 @@ export interface InspectedCluster {
   readonly isKubeconfigRefused?: true;
   /** "" while unknown. */
   readonly version: string;
-  /** How far this machine's clock is ahead of the server's, in ms, to the second; null when it did not say. */
+  /**
+   * How far this machine's clock is ahead of the server's, in ms, with a precision of one second. null if the server
+   * sent no time.
+   */
   readonly aheadMs: number | null;
   /** The exec plugin or the cloud that gives the credentials, if one does. */
   readonly signsInBy?: string;
-  /** The bot's user name there, if the cluster says it. */
+  /** The bot's user name there, if the cluster reports it. */
   readonly user?: string;
-  /** That of the namespace kube-system, which tells clusters apart; absent if the bot may not read it. */
+  /** The uid of the namespace kube-system, which identifies the cluster. Absent if the bot may not read it. */
   readonly uid?: string;
-  /** By SelfSubjectAccessReview; null when the cluster does not say. */
+  /** Checks by SelfSubjectAccessReview. Returns null if the cluster does not answer. */
   may(access: Access): Promise<boolean | null>;
   close(): Promise<void>;
 }
@@ -80,7 +83,7 @@ async function identify(api: Api): Promise<Pick<InspectedCluster, "user" | "uid"
   return { ...(user !== "" && { user }), ...(!isRefusal(uid) && { uid }) };
 }
 
-/** As `kubectl auth whoami`; "" if the cluster does not say. The server stores nothing. */
+/** Works like `kubectl auth whoami`, and stores nothing on the server. Returns "" if the cluster does not answer. */
 export async function ownName(api: Api): Promise<string> {
   const path = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
   const body = JSON.stringify({ apiVersion: "authentication.k8s.io/v1", kind: "SelfSubjectReview" });

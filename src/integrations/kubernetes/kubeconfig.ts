@@ -11,7 +11,7 @@ import { errorMessage } from "../../core/text/error-message.ts";
 
 /** A cluster, user or context as it is written: client-node drops the keys that it does not know. */
 export interface Entry {
-  /** Absolute. */
+  /** An absolute path. */
   readonly file: string;
   readonly written: JsonObject;
 }
@@ -46,7 +46,7 @@ export class Kubeconfig extends KubeConfig {
     return ["the kubeconfig", this.#files.map(({ file }) => file).join(delimiter)].join(" ").trim();
   }
 
-  /** For kubectl the first file that names one decides. For the bot it is the last, as in its releases. */
+  /** For kubectl, the first file that names one decides. For the bot the last does, as in its earlier releases. */
   get contextOfKubectl(): string {
     return this.#files.map(({ written }) => textAt(written, "current-context")).find((name) => name !== "") ?? "";
   }

@@ -10,7 +10,7 @@ export interface LineLimits {
 
 interface Line {
   readonly parts: Uint8Array[];
-  /** With its line break. */
+  /** The length including the line break. */
   length: number;
   kept: number;
 }
@@ -80,7 +80,7 @@ export class LastLines {
     return line.length > line.kept;
   }
 
-  /** A secret that is cut in half is not recognised, so the end of what was kept is never given out. */
+  /** A secret that is cut in half is not recognised, so the end of the kept text is never returned. */
   #startOf({ parts, length }: Line): string {
     const redacted = Buffer.from(redact(Buffer.concat(parts).toString("utf8")));
     // The decoder holds back a character that is cut in two.

@@ -59,7 +59,7 @@ function queryOf(query: ListQuery): Record<string, string> {
   return asked;
 }
 
-/** With selectors the server does not count what remains: then at least one does. */
+/** With selectors, the server does not count the remaining objects, so this returns at least 1. */
 function remainingOf(body: Json): number {
   if (continueToken(body) === "") return 0;
   return Math.max(1, numberAt(body, 1, "metadata", "remainingItemCount"));

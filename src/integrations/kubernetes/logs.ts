@@ -39,7 +39,7 @@ export async function logs(api: Api, query: LogQuery): Promise<LogText | Refusal
 interface Tail {
   readonly lines: LastLines;
   readonly more: boolean;
-  /** False where the answer was given up before its end, so that the newest lines are missing. */
+  /** False if reading stopped before the end, so that the newest lines are missing. */
   readonly isWhole: boolean;
 }
 
@@ -85,7 +85,7 @@ async function tailOf(
     const { status, header } = stream;
     return refusalOf(api.cluster, { kind: "answer", status, header, text, body: parseClusterJson(text) }, path);
   }
-  // One huge line must not push out all others. A result with rows is of use only as a whole.
+  // One huge line must not push out all others. A validation result with rows is useful only if it is complete.
   const isResult = query.withRows === true;
   const lines = new LastLines({
     maxBytes: limitBytes,

@@ -48,7 +48,7 @@ export class ObjectEvents {
   }
 
   async subscribe(resource: string, listener: ObjectListener, options: SubscribeOptions): Promise<void> {
-    // A signal of its own: many waits on one would look like a leak of listeners.
+    // Use a separate signal, because many waits on one signal would look like a listener leak.
     const signal = AbortSignal.any([options.signal]);
     if (options.withExisting || !cached.has(resource)) return this.#watchMetadata(resource, listener, signal);
     const listeners = this.#listeners.get(resource) ?? new Set();

@@ -10,7 +10,7 @@ const withinMs = 2_000;
 interface Pinging {
   readonly api: Api;
   readonly clock: Clock;
-  /** When the server last said who it is. That answer is as good as a ping's. */
+  /** When the server last reported its identity. That answer counts as a ping. */
   readonly identifiedAt: () => number;
 }
 

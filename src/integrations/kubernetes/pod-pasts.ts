@@ -14,7 +14,7 @@ const maxLosses = 50;
 export class PodPasts {
   /** By the pod's name. */
   readonly #present = new Map<string, PodPast>();
-  /** Evicted pods that were deleted since, as those of a StatefulSet are at once. */
+  /** Evicted pods that have been deleted since. A StatefulSet deletes them at once. */
   #gone: readonly PodPast[] = [];
 
   put(

@@ -8,7 +8,7 @@ import { workloadOf } from "../../kubernetes/pod-workload.ts";
 
 export interface PodRow {
   readonly name: string;
-  /** `Deployment/checkout`, as the owner's name tells; "" without a controller. */
+  /** `Deployment/checkout`, derived from the owner's name. "" without a controller. */
   readonly workload: string;
   readonly phase: "Pending" | "Running" | "Succeeded" | "Failed" | "Unknown";
   readonly ready: boolean;
@@ -16,9 +16,9 @@ export interface PodRow {
   readonly restartedSeconds: number;
   /** "" when nothing is wrong. */
   readonly reason: string;
-  /** Only of a pod with a problem: how a container that is not ready last ended. */
+  /** For a pod with a problem: how a container that is not ready last ended. */
   readonly lastEnd?: string;
-  /** Seconds since the epoch: whole numbers of that size need no memory of their own. */
+  /** In seconds since the epoch, because integers of that size need no heap allocation. */
   readonly sinceSeconds: number;
   readonly rank: number;
   readonly graceSeconds: number;

@@ -8,7 +8,7 @@ import type { NoAnswer } from "./request.ts";
 
 const maxSentence = 600;
 
-/** A sentence about a failed call: the Status message, never the raw body; without values where it is about Secrets. */
+/** Returns a sentence about a failed call: the Status message, never the raw body. Values are removed if it is about Secrets. */
 export function statusSentence(answer: Answer, path: string): string {
   const reason = textAt(answer.body, "reason") || `HTTP ${answer.status}`;
   if (textAt(answer.body, "kind") !== "Status") return `HTTP ${answer.status}`;
@@ -90,7 +90,7 @@ export function refusalOf(cluster: string, answer: Answer, path: string): Refusa
   }
 }
 
-/** A refusal of the bot's own account. Signing in does not help against it. */
+/** A refusal of the bot's own account. Signing in does not help. */
 const ofBot = (message: string, hint: string): Refusal => ({
   ...refuse("cluster-forbids", message, hint),
   byOthers: true,

@@ -23,7 +23,7 @@ export interface ApiRequest {
   readonly body?: string;
   readonly headers?: Headers;
   readonly requestId?: string;
-  /** Asked after a plugin or a cloud gave the credential, which can take seconds. False keeps the call from being sent. */
+  /** Called after a plugin or a cloud gave the credential, which can take seconds. False keeps the call from being sent. */
   readonly mayStillSend?: () => Promise<boolean>;
   /** Covers the headers of a stream, or the whole of a response. */
   readonly deadlineMs: number;
@@ -213,7 +213,7 @@ export class ClusterHttp {
       headers,
       body: ask.body ?? null,
       signal,
-      // Deadlines are the clock's: undici's own would end a quiet watch.
+      // The bot's clock enforces deadlines, because undici's own would end a quiet watch.
       headersTimeout: 0,
       bodyTimeout: 0,
     });

@@ -9,7 +9,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Http } from "./api.ts";
 import type { CurrentAccess } from "./current-access.ts";
 
-/** Counted from when it was asked for. */
+/** Counted from the start of the request. */
 const maxAgeMs = 1_000;
 /** The limit for the whole cache. The oldest entry is dropped first. */
 const maxCacheBytes = 64 * 2 ** 20;
@@ -17,7 +17,7 @@ const maxCacheBytes = 64 * 2 ** 20;
 interface Recent {
   readonly answer: Promise<unknown>;
   readonly at: number;
-  /** 0 until it is there. */
+  /** 0 until the answer has arrived. */
   bytes: number;
 }
 

@@ -7,9 +7,9 @@ import type { Api } from "./api.ts";
 import type { Endpoint } from "./connect.ts";
 
 /**
- * Source: kubernetes.io/docs/reference/kubernetes-api/authentication-resources/token-request-v1. The server may cap the time
- * (--service-account-max-token-expiration): what it says in its answer is what counts.
- * The answer is read for its token only; nothing of it is kept in a message.
+ * Source: kubernetes.io/docs/reference/kubernetes-api/authentication-resources/token-request-v1. The server may cap the
+ * lifetime (--service-account-max-token-expiration), so the expiry in its answer counts. No part of the answer goes
+ * into a message.
  */
 export async function tokenFor(api: Api, endpoint: Endpoint, wanted: TokenSpec): Promise<IssuedToken | Refusal> {
   const { namespace, serviceAccount, secret, expiresInSeconds } = wanted;

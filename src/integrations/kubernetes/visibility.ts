@@ -5,7 +5,7 @@ import type { OverviewScope } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { SubjectReviews } from "./reviews.ts";
 
-/** Kind → plural, of what the caches hold in namespaces. */
+/** Kind → plural, for the namespaced kinds in the caches. */
 export const cachedKinds = {
   Deployment: "deployments",
   StatefulSet: "statefulsets",

@@ -16,7 +16,7 @@ interface WatchEvent {
 }
 
 export type WatchEnd =
-  /** The server ended it as servers do after some minutes: go on from the last version. */
+  /** The server ended the watch normally, as it does after a few minutes. Continue from the last version. */
   | { readonly kind: "closed" }
   /** The last version is too old: list again. */
   | { readonly kind: "expired" }

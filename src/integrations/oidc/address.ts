@@ -2,7 +2,7 @@
 
 const loopback: ReadonlySet<string> = new Set(["127.0.0.1", "[::1]", "localhost"]);
 
-/** Null for an address that may be called or sent to; else what is wrong with it, for a sentence. */
+/** Returns null if the address may be used, and otherwise what is wrong with it, to complete a sentence. */
 export function addressProblem(address: string, allowsLoopbackHttp: boolean): string | null {
   if (!URL.canParse(address)) return "it is not an address";
   const url = new URL(address);

@@ -30,7 +30,7 @@ export function providerFetch(settings: ProviderSettings): CustomFetch {
   return async (address, { method, headers, body }) => {
     const wrong = addressProblem(address, allowsLoopbackHttp);
     if (wrong !== null) throw new CallError(`named an address that is not called: ${wrong}`);
-    // One limit for connecting, the head and the whole body: an answer that drips never ends otherwise.
+    // One timeout covers connecting, the headers and the whole body. Otherwise a very slow response would never end.
     const signal = AbortSignal.timeout(callMs);
     const sent = body === undefined || body === null ? null : String(body);
     const verb = method === "POST" ? "POST" : "GET";
@@ -79,7 +79,7 @@ function statusProblem(status: number): string | null {
   return status >= 500 || status === 429 || status === 204 ? `answered with HTTP ${status}` : null;
 }
 
-/** `ECONNREFUSED`, `CERT_HAS_EXPIRED` and the like; messages may hold what was sent, so they are left. */
+/** Returns a code such as `ECONNREFUSED` or `CERT_HAS_EXPIRED`. The message is dropped, because it may hold what was sent. */
 function codeOf(error: unknown): string {
   if (!(error instanceof Error)) return "unknown";
   const code = "code" in error && typeof error.code === "string" ? error.code : error.name;
@@ -87,8 +87,8 @@ function codeOf(error: unknown): string {
 }
 
 /**
- * Slack says no with status 200, `ok: false` and a code; OAuth 2.0 wants status 400 and `error` (RFC 6749, section 5.2).
- * Source: docs.slack.dev/reference/methods/openid.connect.token.
+ * Slack reports errors with status 200, `ok: false` and a code. OAuth 2.0 expects status 400 and `error` (RFC 6749,
+ * section 5.2). Source: docs.slack.dev/reference/methods/openid.connect.token.
  */
 async function asOAuth(answer: Response): Promise<Response> {
   const body = tryJson(await answer.clone().text());

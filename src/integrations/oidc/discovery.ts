@@ -19,7 +19,7 @@ export class DiscoveryError extends Error {
   }
 }
 
-/** Concurrent callers share one request, and a failure is not cached. Rejects with what `unavailable` reads. */
+/** Concurrent callers share one request, and a failure is not cached. Rejects with an error that `unavailable` can explain. */
 export function openDiscovery(settings: ProviderSettings, fetch: CustomFetch, clock: Clock): () => Promise<Endpoints> {
   const { endpoints } = settings;
   if (endpoints !== null) return async () => checked(endpoints, settings);

@@ -79,7 +79,8 @@ const problem = (says: string): ExtractedClaims => ({ kind: "problem", says });
 function groupsOf(claims: JsonObject, name: string): readonly string[] | string {
   const value = Object.hasOwn(claims, name) ? claims[name] : undefined;
   if (value === undefined || value === null) {
-    // OpenID Connect Core 1.0, section 5.6.2: the claim lies elsewhere; Microsoft Entra ID does so from 200 groups on.
+    // OpenID Connect Core 1.0, section 5.6.2: the claim is distributed. Microsoft Entra ID does that from 200 groups
+    // on.
     const elsewhere = claims._claim_names;
     const isElsewhere = typeof elsewhere === "object" && elsewhere !== null && Object.hasOwn(elsewhere, name);
     return isElsewhere || claims.hasgroups === true ? `that leaves out "${name}": there are too many for it` : [];
@@ -91,7 +92,7 @@ function groupsOf(claims: JsonObject, name: string): readonly string[] | string 
   return list.every(isGroup) ? [...new Set(list)] : `whose "${name}" is not a list of groups`;
 }
 
-/** For showing only. */
+/** For display only. */
 export function nameOf(claims: JsonObject): string {
   const names = [textAt(claims, "name"), textAt(claims, "preferred_username"), textAt(claims, "sub")];
   return (names.find((name) => name.trim() !== "") ?? "").slice(0, 200);

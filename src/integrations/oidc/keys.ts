@@ -6,8 +6,8 @@ import type { Clock } from "../../core/ports/clock.ts";
 export const keyCacheTtlMs = 180_000;
 
 /**
- * The SDK asks again for an unknown key only when its key set is a minute old, and never takes one of five minutes. Told that
- * ours is a minute old, it asks once for any unknown key: a provider that rotates its keys is understood at once.
+ * The SDK refetches for an unknown key only if its key set is a minute old, and rejects a set that is five minutes old.
+ * Claiming an age of one minute makes it refetch once for any unknown key, so a key rotation works at once.
  */
 const claimedAgeSeconds = 60;
 

@@ -16,9 +16,9 @@ export interface NativeClientSettings {
 export interface Tokens {
   readonly accessToken: string;
   readonly refreshToken: string | null;
-  /** Null where the provider does not say. */
+  /** null if the provider does not report it. */
   readonly livesMs: number | null;
-  /** Null: those that were asked for (RFC 6749, section 5.1). */
+  /** null means the requested scopes (RFC 6749, section 5.1). */
   readonly scopes: readonly string[] | null;
 }
 
@@ -26,7 +26,7 @@ type Asked = Readonly<Record<string, string>>;
 
 /** Every call rejects with `ProviderFailure`. */
 export interface NativeClient {
-  /** `scopes_supported`; null where the provider is silent. */
+  /** `scopes_supported`, or null if the provider does not list them. */
   readonly scopes: readonly string[] | null;
   readonly hasDeviceFlow: boolean;
   /** Authorization code with PKCE. The person opens `address`; `finish` takes where the browser came back to. */

@@ -4,7 +4,7 @@ import { CallError } from "./call.ts";
 
 export class ProviderFailure extends Error {
   override readonly name = "ProviderFailure";
-  /** The provider said no, so trying again as before does not help. */
+  /** The provider refused, so retrying does not help. */
   readonly isRefused: boolean;
 
   constructor(message: string, { isRefused }: { readonly isRefused: boolean }) {

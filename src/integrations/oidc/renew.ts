@@ -29,7 +29,7 @@ export async function renew(configuration: sdk.Configuration, asking: Asking): P
     return answer;
   };
   const outcome = await ask(configuration, asking).catch((error: unknown): Outcome => {
-    // Dex answers a dead token with invalid_request.
+    // Dex answers an invalid refresh token with invalid_request.
     if (error instanceof sdk.ResponseBodyError && ["invalid_grant", "invalid_request"].includes(error.error))
       return { kind: "refused", says: `${title} no longer accepts the sign-in (${error.error}).` };
     return { kind: "failed", says: formatFailure(title, error) };
@@ -37,7 +37,7 @@ export async function renew(configuration: sdk.Configuration, asking: Asking): P
   return { ...outcome, refreshToken };
 }
 
-/** The SDK's own error never leaves, since it may quote a token. */
+/** The SDK's own error is never passed on, because it may quote a token. */
 function formatFailure(title: string, error: unknown): string {
   try {
     return exchangeRefusal(title, error).message;

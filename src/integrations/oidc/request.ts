@@ -13,7 +13,7 @@ interface Means {
   readonly clock: Clock;
 }
 
-/** Made anew for each sign-in, so that no state of one exchange reaches another. */
+/** Built for each sign-in, so that no state of one exchange reaches another. */
 export function configurationOf(settings: ProviderSettings, endpoints: Endpoints, means: Means): sdk.Configuration {
   const { issuer, clientId, clientSecret, algorithm, skewMs, callMs, allowsLoopbackHttp } = settings;
   const server: sdk.ServerMetadata = {

@@ -13,7 +13,7 @@ export interface Endpoints {
   readonly userinfo: string | null;
   /** RFC 9207: every response names its issuer. */
   readonly namesIssuer: boolean;
-  /** `token_endpoint_auth_methods_supported`; null where the document is silent. */
+  /** `token_endpoint_auth_methods_supported`, or null if the document lacks it. */
   readonly clientAuthentication: readonly string[] | null;
   /** RFC 7662; absent where the provider has none. */
   readonly introspection?: string;
@@ -29,7 +29,7 @@ export interface Endpoints {
 }
 
 export interface ProviderSettings {
-  /** Compared letter by letter: with the discovery document, the response's `iss` and the ID token's. */
+  /** Compared exactly with the discovery document, the response's `iss` and the ID token's `iss`. */
   readonly issuer: string;
   /** For people: "Example Corp sign-in". */
   readonly title: string;
@@ -44,7 +44,7 @@ export interface ProviderSettings {
   readonly groupsClaim: string | null;
   /** Other claims to store. */
   readonly claims: readonly string[];
-  /** Groups and claims are asked at the userinfo endpoint too: for providers that leave them out of the ID token. */
+  /** Whether groups and claims are also read from the userinfo endpoint, for providers that leave them out of the ID token. */
   readonly asksUserinfo: boolean;
   /** The largest allowed difference between the provider's clock and ours. */
   readonly skewMs: number;
@@ -52,7 +52,7 @@ export interface ProviderSettings {
   readonly callMs: number;
   /** PEM of the authority that signed the provider's certificate; null for the system's. */
   readonly ca: string | null;
-  /** Plain http to this very machine: for the demo. */
+  /** Allows plain http to loopback, for the demo. */
   readonly allowsLoopbackHttp: boolean;
   /** Null: read them from the discovery document. Slack's are fixed. */
   readonly endpoints: Endpoints | null;
@@ -68,7 +68,7 @@ type Needed = "issuer" | "title" | "clientId";
 
 export type GivenSettings = Pick<ProviderSettings, Needed> & Partial<Omit<ProviderSettings, Needed>>;
 
-/** Five seconds a call: somebody is looking at a blank page meanwhile. */
+/** A call gets five seconds, because somebody is looking at a blank page meanwhile. */
 const defaults: Omit<ProviderSettings, Needed> = {
   clientSecret: null,
   scopes: ["openid", "profile"],
@@ -86,7 +86,7 @@ const defaults: Omit<ProviderSettings, Needed> = {
   isSlack: false,
 };
 
-/** More than this is a wrong clock, not a slow one. */
+/** A larger skew means a misconfigured clock. */
 const maxSkewMs = 300_000;
 
 /** Adds the defaults, and throws with the setting's name for an invalid value. Makes no call. */

@@ -8,7 +8,10 @@ import type { StepUp } from "../../core/policy/policy.ts";
  */
 const authenticationContext = /^c[1-9]\d?$/i;
 
-/** `max_age`, `acr_values` and `claims` (OpenID Connect Core 1.0, sections 3.1.2.1 and 5.5): each provider passes over what it does not know. */
+/**
+ * Sets `max_age`, `acr_values` and `claims` (OpenID Connect Core 1.0, sections 3.1.2.1 and 5.5). Each provider ignores
+ * those that it does not know.
+ */
 export function strengthParameters({ maxAgeMs, acr }: StepUp): Readonly<Record<string, string>> {
   const contexts = acr.filter((one) => authenticationContext.test(one)).map((one) => one.toLowerCase());
   const acrs = contexts.length === 1 ? { value: contexts[0] } : { values: contexts };

@@ -107,7 +107,7 @@ function notAsked(name: string, { code, message }: Refusal): Refusal {
   return refuse(code, `${message} It may have dependents, so it can't be deleted.`, hint);
 }
 
-/** With its schemas, for the diff. */
+/** Includes the operator's schemas, for the diff. */
 async function wholeOf(on: Connected, operator: Registered): Promise<JsonObject | Refusal> {
   const schemas: Record<string, JsonObject> = {};
   for (const type of operator.types) {

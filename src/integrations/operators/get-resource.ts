@@ -58,7 +58,7 @@ function table({ registry, listed }: All, workspace: string): Message {
       seen.add(row.name);
     }
   }
-  // The registry knows the names also of those whose operator is down.
+  // The registry also knows the names of resources whose operator is down.
   const prefix = `${workspace}/`;
   for (const id of Object.keys(registry.claims)) {
     const name = id.slice(prefix.length);

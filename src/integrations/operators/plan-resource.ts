@@ -95,7 +95,7 @@ export async function placeFor(on: Connected, registry: Registry, wanted: Server
   return isRefusal(state) ? state : { operator, type, state };
 }
 
-/** `verb`: the one that was typed. The rules of every verb that could do the same hold too. */
+/** `verb` is the verb that was typed. The rules of every verb that could do the same apply too. */
 export function applyDraft(found: Found, declared: Declared, verb: string): SystemDraft | Refusal {
   const { state, operator } = found;
   if (canonicalJson(state.resource) === canonicalJson(declared))

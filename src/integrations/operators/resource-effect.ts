@@ -59,7 +59,7 @@ export function resourceEffect(
     const server = isRefusal(registry) ? registry : serverIn(registry);
     return isRefusal(server) ? server : askState(on, server, command);
   }
-  /** The operator must be the approved one, and the name nobody else's, at the moment that the resource becomes a dependent. */
+  /** When the resource becomes a dependent, the operator must be the approved one, and no other may own the name. */
   function claim(registry: Registry): Registry | Refusal {
     const server = serverIn(registry);
     if (isRefusal(server)) return server;

@@ -62,7 +62,7 @@ export async function findResource(on: Connected, place: Place): Promise<Found |
   return isRefusal(state) ? state : { ...server, state };
 }
 
-/** After a restore of the registry, an operator may have more than it says. */
+/** After a restore of the registry, an operator may have resources that the registry lacks. */
 async function unclaimed(on: Connected, { operators }: Registry, place: Place): Promise<Server | Refusal> {
   const listed = await listOf(on, operators, place.workspace);
   const namesIn = ({ rows }: Listed) => (isRefusal(rows) ? [] : rows.map(({ name }) => name));

@@ -113,7 +113,7 @@ function bodyOf(answer: JsonAnswer, settings: Asked): Json | Refusal {
   return answer.body ?? unknown(settings, "its answer is not understood");
 }
 
-/** null for what is no on-call entry. An entry without a beginning or an end is permanent: it holds for all of the time. */
+/** Returns null if the entry is not an on-call entry. An entry without a start or an end is permanent. */
 function shiftOf(entry: Json, { people }: PagerDutySettings, asked: Time): Shift | null {
   const id = textAt(entry, "user", "id");
   if (id === "") return null;

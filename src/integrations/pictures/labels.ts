@@ -20,7 +20,7 @@ export interface PlacedLabel {
 }
 
 const rows = [0, 1, 2];
-/** What part of the plot's width a letter takes, with some to spare. */
+/** The fraction of the plot's width that one letter takes, with a margin. */
 const letter = 1 / 80;
 
 /** The newest moments are placed first. */

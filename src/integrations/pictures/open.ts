@@ -65,7 +65,7 @@ export function openPictures(clock: Clock): Pictures {
       const over = new AbortController();
       const png = new Promise<Uint8Array>((resolve, reject) => waiting.set(id, { resolve, reject }));
       void clock.wait(deadlineMs, over.signal).then(() => {
-        // Whatever keeps it busy would keep it busy for the next one too.
+        // Whatever blocks the worker would block the next picture too.
         if (waiting.has(id)) void end("it took too long");
       });
       worker.postMessage({ id, picture } satisfies DrawRequest);

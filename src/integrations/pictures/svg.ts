@@ -7,7 +7,7 @@ import { valueText } from "../../core/text/value-text.ts";
 import { placeLabels, truncateEnd, truncateMiddle } from "./labels.ts";
 import { daysText, monthText, monthTicks, ticksOf, tickText } from "./times.ts";
 
-/** What a phone shows in its width, at the size in which text can be read there. */
+/** A size whose text is readable at a phone's width. */
 const size = { width: 720, height: 405 } as const;
 export const fontFamily = "Inter";
 
@@ -118,7 +118,7 @@ function dataOf({ points }: Line) {
   return points.map((value, index) => (isGap(index - 1) && isGap(index + 1) ? { value, symbol: "circle" } : value));
 }
 
-/** What happened since such a moment takes too little of the width to be seen. */
+/** The time after such a moment takes too little of the width to be visible. */
 const hasLateMoment = ({ moments, fromMs, untilMs }: Picture): boolean =>
   moments.some(({ atMs }) => untilMs - atMs < (untilMs - fromMs) / 20);
 

@@ -6,7 +6,7 @@ const comments = new RegExp(`(${string})|#[^\\n]*`, "gs");
 const tokens = new RegExp(
   [
     `(?<text>${string})`,
-    // These hold names that are no metrics.
+    // These hold names that are not metrics.
     String.raw`(?<labelList>\b(?:by|without|on|ignoring|group_left|group_right)\s*\((?:${string}|[^)"'\x60])*\))`,
     String.raw`(?<range>\[[^\]]*\])`,
     String.raw`(?<number>\.?\d[\w.]*)`,

@@ -33,7 +33,7 @@ const ofRequests: Readonly<Record<keyof RequestQueries, QueryDescription>> = {
 const running = ['container!=""', 'image!=""'];
 const kubelet = "It comes from the kubelet's metrics (cAdvisor).";
 
-/** Of several pods the highest counts: that one reaches its limit first. */
+/** For several pods the highest value counts, because that pod reaches its limit first. */
 const ofContainers: Readonly<Record<string, (place: Place) => Omit<NamedQuery, "limit"> & Partial<NamedQuery>>> = {
   cpu: (place) => ({
     says: "CPU cores, the busiest pod",

@@ -104,7 +104,7 @@ function tableOf(
   ];
 }
 
-/** As lines, since a phone cuts off a table of four columns. */
+/** Rendered as lines, because a phone cuts off a table of four columns. */
 function courseOf(one: Series, unit: Unit): readonly Part[] {
   const [high, low, course = ""] = overTime(one, unit);
   return [

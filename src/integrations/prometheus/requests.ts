@@ -91,7 +91,7 @@ export function requestQueries(place: Place, known: readonly string[], window = 
   };
 }
 
-/** Of a namespace, each workload is shown for itself. */
+/** For a namespace, each workload is shown separately. */
 function countedBy(place: Place, { counter, status, failedGrpc, where = selector, by }: Family, window: string) {
   // A series that fits several of the matchers counts once.
   const sum = (...anyOf: readonly string[]): string => {

@@ -4,7 +4,7 @@ import type { Sample } from "./series.ts";
 export interface Limits {
   /** Lower values are never too high. */
   readonly min: number;
-  /** Higher values always are. */
+  /** Higher values are always too high. */
   readonly surely: number;
   /** If true, nothing is reported without a baseline, as for something new. */
   readonly needsBaseline: boolean;
@@ -17,7 +17,7 @@ export interface Rise {
 }
 
 const timesUsual = 3;
-/** One value alone may be chance. */
+/** A single value may be noise. */
 const minInARow = 2;
 
 /** The samples before `fromMs` are the baseline. */

@@ -7,7 +7,7 @@ export interface SeriesLabels {
   readonly shared: readonly Label[];
   /** The only label in which they differ; null where there are none or several. */
   readonly label: string | null;
-  /** "" where nothing tells them apart. */
+  /** Returns "" if no label distinguishes the series. */
   nameOf(one: Series): string;
 }
 

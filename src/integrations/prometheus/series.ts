@@ -12,7 +12,7 @@ export interface Series {
   readonly samples: readonly Sample[];
 }
 
-/** null where it is none of the known results. */
+/** Returns null for an unknown result type. */
 export async function seriesOf(data: Json): Promise<readonly Series[] | null> {
   const result = at(data, "result");
   if (!Array.isArray(result)) return null;

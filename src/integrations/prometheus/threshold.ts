@@ -3,7 +3,7 @@ import type { Picture } from "../../core/messages/picture.ts";
 import type { Place } from "./place.ts";
 import type { Rule } from "./state.ts";
 
-/** Labels that may say that a rule is about something else. */
+/** Labels that may show that a rule is about something else. */
 const named = /\b(?:namespace|job|service|app|container|deployment|workload|destination_workload)="([^"]*)"/g;
 
 /** `query` is the plotted query. Returns the lowest threshold, or none. */

@@ -24,7 +24,7 @@ export function unitOfQuery(query: string): Unit {
 function unscaledUnit(bare: string): Unit {
   const [part = "", whole, ...more] = bare.split("/");
   if (/[*%^]/.test(bare) || more.length > 0) return "";
-  // What follows `and` or `unless` only says when the ratio has a value.
+  // The part after `and` or `unless` only filters when the ratio has a value.
   if (whole !== undefined) return isShare(part, whole.split(/\b(?:and|unless)\b/i)[0] ?? "") ? "share" : "";
   const calls = callsIn(bare);
   const isQuantile = calls.includes("histogram_quantile");
@@ -47,7 +47,7 @@ const capacity = /limit|resource_requests|capacity|quota|allocatable|(?:^|_)max(
 const measureOf = (metric: string): string | undefined =>
   /bytes|seconds|replicas|inodes/.exec(metric.replace(/^.*_(?:bucket|count)$/, ""))?.[0];
 
-/** Whether both sides measure the same thing. A mean, such as seconds for each request, is no share. */
+/** Whether both sides measure the same thing. A mean, such as seconds per request, is not a share. */
 function isShare(part: string, whole: string): boolean {
   const [[above], below] = [metricsIn(part), metricsIn(whole)];
   const [first] = below;

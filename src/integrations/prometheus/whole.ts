@@ -3,7 +3,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Prometheus, PromqlResult } from "./port.ts";
 import type { Series } from "./series.ts";
 
-/** Refuses answers of which the server says that a part is missing. */
+/** Refuses answers that the server marks as partial. */
 export async function whole(
   { title }: Prometheus,
   asked: readonly Promise<PromqlResult | Refusal>[],

@@ -45,7 +45,7 @@ function lookOf(fate: QueryStatus): EffectState {
   return ({ active: "undone", killed: "done", finished: "other", unknown: "other" } as const)[fate.kind];
 }
 
-/** A query that finished may have written what it was killed for: that is never "done". */
+/** A query that finished may have made the write that the kill was meant to prevent, so that never counts as "done". */
 function outcomeOf(fate: QueryStatus, id: string): GoalOutcome | null {
   switch (fate.kind) {
     case "active":

@@ -28,7 +28,7 @@ export const killQuery = system.change({
     if (isRefusal(fate)) return fate;
     return fate.kind === "active" ? fate.query : notActive(fate, id, coordinator.product);
   },
-  // No text of the query: everybody in the approvals channel reads the card, and the audit log keeps it.
+  // Omit the query's text, because everybody in the approvals channel reads the card, and the audit log keeps it.
   decide: (query, _args, { person }) => ({
     title: `Kill query ${query.id} of ${query.user}`,
     effect: killEffect,

@@ -4,7 +4,7 @@ import { withoutSecretsOf } from "../../core/secrets/secrets.ts";
 
 const holdsSecrets = /\bkind["']?\s*:\s*["']?Secret\b|\bstringData\b|\bsecretGenerator\b/;
 const isManifest = /\bapiVersion["']?\s*:/;
-/** Of a chart. Their words are those of Helm's own messages. */
+/** These files of a chart hold no values. Their words also appear in Helm's own messages. */
 const holdsNoValues = /^chart\/.*(?:\btemplates\/|(?:\.tgz|\.md|\.lock|\.helmignore|LICENSE)$)/;
 const harmlessLine = /^[\s-]*(?:apiVersion|kind|name|namespace|type):[^{,]*$/;
 const word = /[^\s"'`{}[\],:=\\]{4,}/g;
@@ -17,7 +17,7 @@ export async function safeError(error: string, files: ReadonlyMap<string, string
   for (const [name, data] of files) {
     if (holdsNoValues.test(name)) continue;
     const text = data.toString();
-    // A generator reads any file, and then nothing in the file says that it is secret.
+    // A generator can read any file, and nothing in that file marks it as secret.
     const isSecret = holdsSecrets.test(text) || (!/\.(?:ya?ml|json)$/.test(name) && !isManifest.test(text));
     if (isSecret) said = withoutWordsOf(text, said);
     else if (text.length <= maxScannedCharacters) said = withoutSecretsOf(text, said);

@@ -107,7 +107,7 @@ export function filesOf(storage: Storage, { edited, used }: Overlay = {}): Files
   };
 }
 
-/** Follows links itself, so that the system never does. */
+/** Resolves symbolic links itself, so that the operating system never follows one. */
 async function find(storage: Storage, path: string, linksLeft: number): ReturnType<Files["find"]> {
   const names = path === "." ? [] : path.split("/");
   let folder = ".";

@@ -1,4 +1,4 @@
-// Runs `helm template`, which asks no cluster and no name server.
+// Runs `helm template`, which contacts no cluster and no name server.
 import { filesIn } from "../kubernetes/helm/archive.ts";
 import { isSafeSchema } from "../kubernetes/helm/chart.ts";
 import { splitDocuments } from "./objects.ts";

@@ -1,5 +1,6 @@
-// Says which fields of a kustomization the bot follows. Any other could hold a path or an address that nobody checked.
-// After types/kustomization.go and the loaders of sigs.k8s.io/kustomize/api 0.21.
+// Lists the fields of a kustomization that the bot follows.
+// Any other could hold an unchecked path or address. Based on types/kustomization.go and the loaders of
+// sigs.k8s.io/kustomize/api 0.21.
 import { type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { checkKeys, type Refused, unsupported } from "./refused.ts";
 

@@ -12,7 +12,7 @@ import { blockRender, textsAt, type Work } from "./work.ts";
 
 const fileNames = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
-/** A folder of a tree, and the folder of the copy that stands for the tree's root. */
+/** A folder of a tree, and the folder in the copy that corresponds to the tree's root. */
 interface Place {
   readonly files: Files;
   readonly folder: string;
@@ -47,7 +47,7 @@ export async function readKustomization(work: Work, files: Files, folder: string
 export interface Build {
   readonly files: Files;
   readonly folder: string;
-  /** The folder's own, with what the app adds to it. */
+  /** The folder's own kustomization, with the app's additions. */
   readonly kustomization: JsonObject;
   readonly decrypts?: boolean;
 }
@@ -106,7 +106,7 @@ const asYaml = (value: Json): string =>
 
 const isInline = (item: Json): boolean => /\n|^\s*\{/.test(String(item));
 
-/** What kustomize can't parse it takes for a path, so a text goes into a file of its own. */
+/** kustomize treats text that it can't parse as a path, so each text goes into its own file. */
 function addText({ copies }: Walk, { root, folder }: Place, text: string | Buffer): string {
   const path = `added/${copies.size}.yaml`;
   addCopy(copies, path, text);

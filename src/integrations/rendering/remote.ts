@@ -38,7 +38,7 @@ export function allowedAddress(address: string, allowed: readonly string[]): Rem
   };
 }
 
-/** A beginning counts only up to a whole name, so `…/acme` does not allow `…/acme-other`. */
+/** A prefix must end at a whole path segment, so `…/acme` does not allow `…/acme-other`. */
 function isAllowed(address: string, allowed: readonly string[]): boolean {
   if (/[\\\s\p{Cc}]|\/\.\.|%(?:2e|2f|5c)/iu.test(address)) return false;
   const continues = (start: string): boolean =>

@@ -1,4 +1,4 @@
-// What one call of the renderer works with. `inputs` and `render` walk the same code, so they agree on the files.
+// The context of one renderer call. `inputs` and `render` run the same code, so they agree on the files.
 import { type Json, listAt } from "../../core/json/json.ts";
 import type { RenderJob } from "../../core/ports/rendering.ts";
 import type { Downloads } from "./downloads.ts";
@@ -20,7 +20,7 @@ export interface Work {
   readonly step: () => Promise<void>;
 }
 
-/** For what stops a render, but leaves its inputs known. Other apps' changes then need not be refused. */
+/** For a problem that stops a render but leaves its inputs known. Other apps' changes then need not be refused. */
 export function blockRender(work: Work, refused: Refused | null): void {
   if (refused !== null && work.isRendering) throw refused;
 }

@@ -11,12 +11,12 @@ export interface Yaml {
   readonly manifests: Manifests;
   /** The text's documents that are not empty. `name` is for messages. */
   documents(text: string, name: string): Promise<readonly JsonObject[]>;
-  /** Of a file with one document, or none. */
+  /** Parses a file with at most one document. */
   map(text: string, name: string): Promise<JsonObject>;
   close(): Promise<void>;
 }
 
-/** Wider than for what people paste: nobody can send a render in several parts, and the machine may be busy. */
+/** These are higher than the limits for pasted manifests, because a render can't be split, and the machine may be busy. */
 const limits = { bytes: 50_000_000, documents: 20_000, aliases: 10_000, nodes: 1_000_000, deadlineMs: 60_000 };
 const maxCachedCharacters = 4_000_000;
 const charactersPerEntry = 200;

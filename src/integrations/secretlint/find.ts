@@ -3,7 +3,7 @@
 export interface Finding {
   /** e.g. `github`, `privatekey`, `json-web-token` */
   readonly kind: string;
-  /** From 1. */
+  /** Counted from 1. */
   readonly line: number;
 }
 

@@ -10,7 +10,10 @@ export interface SyslogSettings {
 }
 
 export interface SyslogConnection {
-  /** Resolves when the peer's machine has taken the bytes; syslog itself acknowledges nothing. Throws when the connection broke. */
+  /**
+   * Resolves when the peer's machine has received the bytes, because syslog itself acknowledges nothing. Throws if the
+   * connection broke.
+   */
   write(text: string): Promise<void>;
   /** Resolves when everything was sent and the peer has closed too, or after some seconds. */
   close(): Promise<void>;

@@ -6,7 +6,7 @@ import type { AuditRecord } from "../../core/records/audit.ts";
 const facility = 13;
 /** 6.2.1: notice for what happened, warning for what was refused, error for what went wrong. */
 const severities = { ok: 5, refused: 4, failed: 3 } as const;
-/** 6.3.2: a name of our own needs a private enterprise number; 32473 is the one for examples (RFC 5612). */
+/** 6.3.2: a custom name needs a private enterprise number. 32473 is the one for examples (RFC 5612). */
 const dataId = "countersign@32473";
 
 /** For a record whose content was pruned before it was sent. Its line only identifies it. */
@@ -23,7 +23,7 @@ export function syslogMessage(record: AuditRecord, line: string, from: { readonl
     ...(request === null ? [] : [["request", request] as const]),
   ];
   const data = given.map(([name, value]) => `${name}="${value.replace(/["\\\]]/g, "\\$&")}"`).join(" ");
-  // The mark says that what follows is UTF-8 (6.4).
+  // The byte-order mark declares that the rest is UTF-8 (6.4).
   return `<${priority}>1 ${new Date(at).toISOString()} ${hostIn(from)} countersign - ${code.slice(0, 32)} [${dataId} ${data}] \uFEFF${line}`;
 }
 

@@ -31,7 +31,7 @@ type Authorize = (url: URL, calling: CallOptions) => Promise<Authorized>;
 const keptSecrets = 32;
 const minSecretLength = 8;
 
-/** Calls nobody. Throws, naming the server and the culprit, if a variable is not set or a file is unfit. */
+/** Makes no call. Throws, naming the server and the setting, if a variable is not set or a file is invalid. */
 export function openAuth(auth: AuthConfig, context: AuthContext): Authenticator {
   const { clientCertificate: files, tokenFile } = auth;
   try {
@@ -72,7 +72,7 @@ const reasonOf = (error: unknown): string =>
     ? error.message
     : "the bot could not make its credential";
 
-/** What follows the scheme, which a server may echo on its own. */
+/** Returns the part after the scheme, which a server may echo by itself. */
 export const withoutScheme = (value: string): string => value.slice(value.indexOf(" ") + 1);
 
 function extraHeaders({ headers = {}, headersEnv = {} }: AuthConfig, { secretIn, called }: AuthContext): Authorized {

@@ -38,9 +38,9 @@ export interface SystemChange<Port, P extends Params, F> extends ChangeTraits {
     commandContext: CommandContext,
     manifests: Manifests,
   ) => Promise<F | Refusal>;
-  /** `decide` gets the prices of the server's first cluster, or else those of the command's. */
+  /** If set, `decide` gets the prices of the server's first cluster, or else those of the command's cluster. */
   readonly isPriced?: true;
-  /** Pure. */
+  /** A pure function. */
   readonly decide: (
     facts: F,
     args: ArgsOf<P>,

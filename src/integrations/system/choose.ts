@@ -34,7 +34,7 @@ export interface NamedSystem<Port> {
 
 /** The server's port, narrowed to the cluster of the command. */
 export function portFor<Port>({ inView }: NamedSystem<Port>, on: SystemInstance, chosen: Chosen): Port {
-  // The port is what this system's own `open` gave.
+  // The port is the value that this system's own `open` returned.
   const port = on.port as Port;
   return inView?.(port, viewOf(on.clusterScope, clusterMeant(chosen) ?? null)) ?? port;
 }

@@ -3,10 +3,10 @@ import { type ClusterView, mixedWarning } from "../../core/config/cluster-scope.
 import type { Message, Part } from "../../core/messages/message.ts";
 
 interface Note {
-  /** Of the server. */
+  /** The server's title. */
   readonly title: string;
   readonly view: ClusterView;
-  /** Said where the answer was narrowed to one of them. */
+  /** The note for an answer that was narrowed to one cluster. */
   readonly narrowed?: string;
 }
 

@@ -24,14 +24,14 @@ export function tokenIn(file: string, own: OwnSecrets): string {
   return token;
 }
 
-/** Throws `CredentialError`, also in the moment of a rotation when only one of the two files is new. */
+/** Throws `CredentialError`, also during a rotation when only one of the two files is new. */
 export function clientCertificateIn(
   { certFile, keyFile }: NonNullable<AuthConfig["clientCertificate"]>,
   own: OwnSecrets,
 ): ClientCertificate {
   const pair = { cert: textIn(certFile, "certFile", own), key: textIn(keyFile, "keyFile", own) };
   try {
-    // Node takes an empty text for no certificate.
+    // Node treats an empty text as no certificate.
     if (pair.cert !== "" && pair.key !== "" && createSecureContext(pair)) return pair;
   } catch {
     // The message below says more than OpenSSL's.

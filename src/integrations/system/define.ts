@@ -29,7 +29,7 @@ import type { Traces } from "./trace-search.ts";
 
 /** One server of a system, wherever the configuration names it. */
 export interface Configured<Settings = undefined> {
-  /** What must not be sent to it. Absent: the usual variables and files of the bot. */
+  /** The secrets that must not be sent to it. Defaults to the bot's usual variables and files. */
   readonly ownSecrets?: OwnSecrets;
   readonly name: string;
   /** For people: "Prometheus production". */
@@ -38,10 +38,10 @@ export interface Configured<Settings = undefined> {
   readonly called: string;
   /** With `${NAME}` where an environment variable's value belongs. */
   readonly url: string;
-  /** The environment variable that holds the token; null: it asks for none. */
+  /** The environment variable that holds the token. null if the server needs none. */
   readonly tokenEnv: string | null;
   readonly auth?: AuthConfig | undefined;
-  /** Of a NATS server: the user whose password the token is. */
+  /** For a NATS server: the user whose password the token is. */
   readonly user?: string;
   readonly caFile: string | null;
   readonly privateAddresses: boolean;
@@ -56,13 +56,13 @@ export interface Configured<Settings = undefined> {
 export interface SystemDefinition<Port, Settings> {
   /** Its name in the configuration and in rules, and the name of its folder. */
   readonly name: string;
-  /** For people. */
+  /** The display name. */
   readonly title: string;
   /** Reads its servers from another section of the configuration. Without it, the system gets a section of its own. */
   readonly configured?: (config: Config) => readonly Configured<Settings>[];
   /** The settings of each server besides URL, token and the like: an `object` of core/settings.ts. */
   readonly settings?: Setting<Settings>;
-  /** Sent with every call. Absent: JSON is asked for. */
+  /** Sent with every call. By default the client asks for JSON. */
   readonly headers?: Readonly<Record<string, string>>;
   /** Absent: `Bearer TOKEN`. */
   readonly authorization?: (token: string) => string;
@@ -151,7 +151,7 @@ export interface AnySystem {
 }
 
 export interface System<Port, Settings> extends SystemDefinition<Port, Settings> {
-  /** None, until its index.ts lists them. */
+  /** Empty until the system's index.ts lists them. */
   readonly verbs: readonly AnyAction[];
   /** Defines a read-only verb. The choice among several servers is added to it. */
   readonly read: <P extends Params, F>(verb: SystemRead<Port, P, F>) => AnyAction;

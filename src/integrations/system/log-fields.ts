@@ -35,7 +35,7 @@ export interface Fields {
   readonly earlier: readonly string[] | null;
 }
 
-/** The namespace and the pod, as Vector and vlagent, Fluent Bit and Fluentd, Filebeat and OpenTelemetry name them. */
+/** The namespace and pod fields of Vector and vlagent, Fluent Bit and Fluentd, Filebeat and OpenTelemetry. */
 const ofShippers = [
   ["kubernetes.pod_namespace", "kubernetes.pod_name"],
   ["kubernetes.namespace_name", "kubernetes.pod_name"],
@@ -46,7 +46,7 @@ const ofShippers = [
   ["Resource.k8s.namespace.name", "Resource.k8s.pod.name"],
 ] as const;
 
-/** Of OpenTelemetry, Alloy and Promtail. A program's JSON line may have these keys too, about another namespace. */
+/** The fields of OpenTelemetry, Alloy and Promtail. A program's JSON line may have these keys too, about another namespace. */
 const plain = [
   ["k8s.namespace.name", "k8s.pod.name"],
   ["k8s_namespace_name", "k8s_pod_name"],

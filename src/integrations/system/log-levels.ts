@@ -20,7 +20,7 @@ const spellings = (words: readonly string[]): readonly string[] => [
   ...new Set(words.flatMap((word) => [word, word.toUpperCase(), `${word[0]?.toUpperCase()}${word.slice(1)}`])),
 ];
 
-/** What a text says for this level and all more severe ones, in lower case. */
+/** Returns the lower-case words that mark this level and all more severe ones in a text. */
 export const levelWords = (level: LogLevel): readonly string[] => from(level).flatMap(({ words }) => words);
 
 /** The letters with which klog starts a line of this level or a more severe one. */
@@ -29,11 +29,11 @@ export const levelLetters = (level: LogLevel): string =>
     .map(({ letters }) => letters)
     .join("");
 
-/** What a level field says for this level and all more severe ones. */
+/** Returns the values of a level field for this level and all more severe ones. */
 export const levelValues = (level: LogLevel): readonly string[] =>
   spellings(from(level).flatMap(({ words, inFields }) => [...words, ...inFields]));
 
-/** What a level field says for the less severe ones. The text of such a line does not count. */
+/** Returns the values of a level field for the less severe levels. The text of such a line does not count. */
 export const lowerLevelValues = (level: LogLevel): readonly string[] =>
   spellings(levels.slice(from(level).length).flatMap(({ words, inFields }) => [...words, ...inFields]));
 

@@ -29,7 +29,7 @@ export function soughtLines(sought: LogSearchQuery, lines: readonly (LogLine & O
   return lines.filter((line) => isSoughtOrigin(sought, line) && (pods?.test(line.pod) ?? true));
 }
 
-/** Gives no number: that would count another namespace's lines. */
+/** Gives no number, because that would count another namespace's lines. */
 export function leftOutWarning(title: string, { namespace, cluster }: LogSearchQuery): string {
   const place = namespace === null ? "cluster" : `namespace${cluster === null ? "" : ", cluster"} or workload`;
   return `Some lines were left out: ${title} sent lines of another ${place}, or lines that name none.`;

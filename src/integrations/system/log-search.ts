@@ -36,7 +36,7 @@ function wholeSearchIn(system: LogSystem, named: NamedFields): Logs {
     if (isRefusal(found)) cache.delete(label);
     return found;
   };
-  // A search ends when it is asked for, so its end tells the time.
+  // A search's range ends at the current time, so its end serves as the clock.
   const layoutsAt = (atMs: number, label?: string): Promise<Layouts | Refusal> => {
     const kept = cache.get(label);
     if (kept !== undefined && Math.abs(atMs - kept.atMs) <= system.layoutsLastMs) return kept.found;

@@ -15,11 +15,11 @@ type Answer<Of> = LogSearchResult<readonly Of[]> | Refusal;
 
 /** The adapter of one log system. It builds the query, in which only `sought.text` is user input. */
 export interface LogSystem<Layout extends Fields = Fields> {
-  /** For people. */
+  /** The display name. */
   readonly title: string;
   /** The layouts of recent lines, each of which is searched. Warns of lines that fit none. */
   layouts(named: NamedFields): Promise<Answer<Layout>>;
-  /** How long they may be used again. */
+  /** How long the layouts may be cached. */
   readonly layoutsLastMs: number;
   lines(sought: LogSearchQuery, layout: Layout, max: number): Promise<Answer<LogLine & Origin>>;
   perMinute(sought: LogSearchQuery, layout: Layout): Promise<Answer<CountedGroup>>;

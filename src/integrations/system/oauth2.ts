@@ -16,7 +16,7 @@ const renewEarlyMs = 60_000;
 /** For a server that does not say how long its token lasts. */
 const usualSeconds = 300;
 
-/** The only words of the token endpoint that are shown: its descriptions may quote the request. */
+/** Only these codes from the token endpoint are shown, because its descriptions may quote the request. */
 const errorCodes =
   /^(invalid_(request|client|grant|scope|target)|unauthorized_client|unsupported_grant_type|access_denied)$/;
 

@@ -45,7 +45,7 @@ export interface OpenedInstance extends SystemInstance {
   readonly marks: ChangeMarks | null;
   readonly tracker: Tracker | null;
   readonly repositories: readonly GitRepository[];
-  /** Why it is never asked: its settings name one of the bot's own secrets. */
+  /** Why it is never called: its settings name one of the bot's own secrets. */
   readonly withheld?: string;
   /** Present if the client holds a connection. */
   readonly close?: () => Promise<void>;
@@ -60,7 +60,7 @@ export interface OpenedSystems extends Systems {
 /** Looks up a secret by the name of its environment variable. An `incoming` one only checks calls, and is never sent. */
 export type SecretLookup = (name: string, use?: "incoming") => string | undefined;
 
-/** Makes no call. Throws, naming the server and the culprit, if a variable is not set or a file can't be read. */
+/** Makes no call. Throws, naming the server and the setting, if a variable is not set or a file can't be read. */
 export function openSystems(
   systems: readonly ListedSystem[],
   config: Config,

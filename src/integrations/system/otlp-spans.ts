@@ -40,7 +40,7 @@ function spanOf(span: Json): Omit<StoredSpan, "service" | "attribute"> {
 /** By its number, or by its name as Tempo writes it. */
 const failed: readonly Json[] = [2, "STATUS_CODE_ERROR"];
 
-/** They come as text, since they are more than a number holds exactly. */
+/** They come as text, because nanoseconds exceed 2^53. */
 function nanosecondsAt(span: Json, key: string): bigint {
   const text = String(at(span, key) ?? "");
   return /^\d{1,20}$/.test(text) ? BigInt(text) : 0n;

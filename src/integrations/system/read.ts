@@ -16,7 +16,7 @@ export interface SystemRead<Port, P extends Params, F> extends ReadTraits {
   readonly examples: readonly string[];
   readonly params: P;
   readonly observe: (port: Port, args: ArgsOf<P>, commandContext: CommandContext) => Promise<F | Refusal>;
-  /** Pure. `on` is the server that was asked. */
+  /** A pure function. `on` is the server that was queried. */
   readonly answer: (
     facts: F,
     args: ArgsOf<P>,

@@ -1,5 +1,5 @@
 // Finds failed and slow traces in any trace system.
-// None sorts by duration, so each is asked for ever slower traces, which are sorted here.
+// None sorts by duration, so each is queried for slower and slower traces, which are sorted here.
 import type { LogSearchResult } from "../../core/ports/log-search.ts";
 import type { FoundTrace, FoundTraces, TraceSearch, TraceSearchQuery } from "../../core/ports/trace-search.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -19,7 +19,7 @@ export interface WantedTraces extends TraceSearchQuery {
 
 /** The adapter of one trace system. It builds the query. */
 export interface TraceSystem {
-  /** For people. */
+  /** The display name. */
   readonly title: string;
   services: TraceSearch["services"];
   /** Returns all spans that the system gives. Some may not match the query. */
@@ -32,7 +32,7 @@ export interface TraceSystem {
 }
 
 const maxPerSearch = 40;
-/** Asked for in turn where the server does not choose the failed traces, until an answer is not too large. */
+/** These limits are tried in turn until an answer is small enough, if the server does not filter for failed traces. */
 const maxUnfiltered = [1_000, 200];
 const sampledTraces = 5;
 /** Each search leaves about an eighth of the traces. */
@@ -117,7 +117,7 @@ async function sorted(
   };
 }
 
-/** A search gives the newest. Where there are more, it is repeated for those at least as slow as the slowest so far. */
+/** A search returns the newest traces. If there are more, it is repeated for those at least as slow as the slowest so far. */
 async function slowest(system: TraceSystem, sought: TraceSearchQuery, max: number): Promise<Read | Refusal> {
   const found = new Map<string, Trace>();
   const warnings: string[] = [];

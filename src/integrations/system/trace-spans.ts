@@ -22,7 +22,7 @@ export function isReadable({ attribute }: StoredSpan, { namespace, cluster }: Wa
   return isInCluster && (namespace === null || attribute(namespaceKey) === namespace);
 }
 
-/** Spans of other namespaces and clusters are not looked at, whatever the server gave. */
+/** Ignores spans of other namespaces and clusters, whatever the server returned. */
 export function tracesOf(spans: readonly StoredSpan[], wanted: Wanted): readonly Trace[] {
   const { service, operation } = wanted;
   const readable = spans.filter((span) => isReadable(span, wanted));

@@ -10,7 +10,7 @@ export interface ManifestLimits {
   readonly aliases: number;
   /** Values after all aliases are written out; a longer document may have as many as it has characters. */
   readonly nodes: number;
-  /** The parsing time for each half megabyte. It is over when both the clock and the CPU time of the process say so. */
+  /** The parsing time for each half megabyte. It has expired when both wall time and the process's CPU time exceed it. */
   readonly deadlineMs: number;
 }
 
@@ -24,7 +24,7 @@ export const defaultLimits: ManifestLimits = {
   deadlineMs: 5_000,
 };
 
-/** Those that the configuration sets. */
+/** The limits that the configuration sets. */
 export function manifestLimits({ limits }: Pick<Config, "limits">): Pick<ManifestLimits, "bytes" | "documents"> {
   return { bytes: limits.manifestBytes, documents: limits.manifestObjects };
 }

@@ -20,12 +20,12 @@ export interface Located extends ManifestDocument {
   readonly lineAt: (path: Path) => number | null;
 }
 
-/** `List` and every other kind that ends in List and has items is taken apart, as kubectl does; also one within another. */
+/** Expands `List`, and every other kind that ends in List and has items, as kubectl does. Nested lists are expanded too. */
 export function expandObjects(read: ParsedDocument, index: number): readonly Located[] | Refusal {
   return objectsIn(read.value, { read, path: [], where: "" }, index);
 }
 
-/** A document of an outside system: any map, as it stands. */
+/** Accepts any map unchanged, as a document of an outside system. */
 export function asMap(read: ParsedDocument, index: number): readonly Located[] | Refusal {
   const { value } = read;
   const line = read.lineOf(value);
@@ -88,7 +88,7 @@ function incomplete(value: JsonObject, part: Part): Refusal | null {
   return null;
 }
 
-/** `+apiVersion`, `“kind”` and `Name` stand where the right key was meant. */
+/** Detects keys such as `+apiVersion`, `“kind”` and `Name`, typed instead of the right one. */
 function instead(value: JsonObject, path: readonly string[]): string {
   const wanted = (path.at(-1) ?? "").toLowerCase();
   const map = path.length === 1 ? value : at(value, ...path.slice(0, -1));
@@ -99,7 +99,7 @@ function instead(value: JsonObject, path: readonly string[]): string {
 function notAName(found: Json, path: readonly string[], { read, path: above, where }: Part): Refusal | null {
   const name = path.join(".");
   if (typeof found !== "string") {
-    // Quoted is what was typed: `0123` is read as 83.
+    // Quote what was typed, because `0123` is read as 83.
     const typed = read.typedAt([...above, ...path]) ?? String(found);
     const hint = typeof found === "object" ? "Give one name." : `Quote it: "${typed}".`;
     return refuse("incomplete-object", `${where}: ${name} is ${JSON.stringify(found)}, not a text.`, hint);

@@ -37,7 +37,7 @@ const bases: readonly (readonly [RegExp, string])[] = [
   [/^([1-9][0-9]*|0)$/, ""],
 ];
 
-/** null beyond 64 bits, as for everything that is no whole number. */
+/** Returns null if the text is not a whole number, or exceeds 64 bits. */
 function wholeNumber(text: string): bigint | null {
   const [, sign = "", digits = ""] = /^([-+]?)(.*)$/s.exec(text) ?? [];
   for (const [pattern, prefix] of bases) {
@@ -50,7 +50,7 @@ function wholeNumber(text: string): bigint | null {
   return null;
 }
 
-/** null for what is too large for 64 bits of floating point: Go leaves that a text. */
+/** Returns null if it is too large for a 64-bit float. Go keeps such a value as text. */
 function fraction(text: string): number | null {
   if (!decimal.test(text)) return null;
   const value = Number(text);

@@ -5,7 +5,7 @@ import { withoutSecretsOf } from "../../core/secrets/secrets.ts";
 /** Matches any case and suffix: a mistyped Secret has values, too. */
 const isSecrets = /\bkind["']?\s*:\s*["']?secret|\bstringData\b/i;
 const hasData = /\bdata["']?\s*:/i;
-/** Their `data` is for everybody to read. */
+/** The `data` of these kinds is not secret. */
 const isOpen = /\bkind["']?\s*:\s*["']?ConfigMap\b/;
 /** Matches the location of a Secret's value in a refusal. Errors about its key are still shown. */
 const ofValue = /^(Line \d+, (?:items\[\d+\]\.)*(?:data|stringData)[.[][^,]*,)(?!.*: (?:a|the) key\b)/is;

@@ -27,7 +27,7 @@ function unclosed(mark: string, before: string, { linesBefore }: Piece): Error {
   return unexplainedError({ line, path: [] }, `the ${mark} that opens there is never closed`);
 }
 
-/** Where the first quote or outermost bracket stands whose lines the lexer does not take together. */
+/** Returns the offset of the first quote or outermost bracket whose lines the lexer does not join. */
 function firstCut(text: string): number | null {
   let openedAt: number | null = null;
   for (const { source, start, depth } of tokensOf(text)) {
@@ -37,7 +37,7 @@ function firstCut(text: string): number | null {
   return null;
 }
 
-/** Where the quotes or brackets end that begin here: at the start of a text, indentation does not matter. */
+/** Returns where the quotes or brackets that begin here end. At the start of a text, indentation does not matter. */
 function endOf(text: string, from: number): number | null {
   for (const { source, start, depth } of tokensOf(text.slice(from)))
     if (depth === 0)

@@ -21,11 +21,11 @@ export function scalarJson(node: Scalar, spot: SourceLocation): Json {
     throw rounded(sourceOf(node), spot);
   if (!Number.isFinite(value))
     throw unreadable(spot, `${sourceOf(node)} is not a number that JSON can hold`, "Quote it if it is a text.");
-  // Minus nought is nought to the API server.
+  // The API server reads -0 as 0.
   return value + 0;
 }
 
-/** JSON knows texts as keys only: `8080` is “8080”, and `y` is “true”. */
+/** JSON keys are always strings: `8080` becomes “8080”, and `y` becomes “true”. */
 export function keyName(node: Scalar, spot: SourceLocation): string {
   const value = meaning(node, spot);
   if (value === null) throw unreadable(spot, "a key is empty", "Write the key before the colon.");
@@ -42,7 +42,7 @@ export function sourceOf(node: Scalar): string {
   return node.source ?? "";
 }
 
-/** kubectl drops a tag that it does not know: of the password `!Pa55word` nothing would be left. */
+/** kubectl drops an unknown tag, so nothing would be left of the password `!Pa55word`. */
 function meaning(node: Scalar, spot: SourceLocation): PlainValue {
   const source = sourceOf(node);
   if (node.tag === undefined) return node.type === "PLAIN" ? plainValue(source) : source;

@@ -9,12 +9,12 @@ export interface Piece {
   readonly linesBefore: number;
 }
 
-/** kubectl reads what begins with `{` as JSON, several objects in a row too, and goes over to YAML where that fails. */
+/** kubectl reads text that begins with `{` as one or more JSON objects, and falls back to YAML if that fails. */
 export function splitManifest(text: string): readonly Piece[] {
   return (/^\s*\{/.test(text) ? jsonPieces(text) : null) ?? yamlPieces(text);
 }
 
-/** Terminals colour with these, and text that was decoded wrongly is full of them. */
+/** These come from terminal colours, or from text that was decoded wrongly. */
 const control = /(?![\t\n\r\u0085])\p{Cc}/u;
 
 function yamlPieces(text: string): readonly Piece[] {
@@ -47,7 +47,7 @@ function yamlPieces(text: string): readonly Piece[] {
   return pieces;
 }
 
-/** null when the text is no row of JSON objects. */
+/** Returns null if the text is not a sequence of JSON objects. */
 function jsonPieces(text: string): readonly Piece[] | null {
   const pieces: Piece[] = [];
   const marks = /["{}]/g;

@@ -5,7 +5,7 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 const fillIn = (command: string): string => `Render it first and use the output: ${command} | countersign risk -f -`;
 
 const languages: readonly (readonly [string, RegExp, string])[] = [
-  // Go's templates begin with a point, a variable or a function; Jinja's with a name.
+  // Go templates begin with a dot, a variable or a function. Jinja's begin with a name.
   [
     "Helm",
     /^\{\{-?\s*(?:[.$"(/]|(?:if|else|end|with|range|define|block|template|include|toYaml|tpl)\b)/,
@@ -33,7 +33,7 @@ const freeText = new Set(
   "annotations args binaryData command data message options stringData value volumeAttributes parameters".split(" "),
 );
 
-/** Kubernetes would take `image: "{{ .Values.image }}"` as it stands, and `privileged: ${ON}` would look harmless. */
+/** Kubernetes would accept `image: "{{ .Values.image }}"` unchanged, and `privileged: ${ON}` would look harmless. */
 export function templateInObject(object: JsonObject, where: string): Refusal | null {
   const { apiVersion = null, kind = null, metadata = null } = object;
   const names = [apiVersion, kind, textAt(metadata, "name"), textAt(metadata, "namespace")];

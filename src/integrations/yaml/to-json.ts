@@ -13,7 +13,7 @@ export interface ParsedDocument {
   readonly lineOf: (value: Json) => number;
   /** What was typed for a value: `yes` for true. Null where it came by an alias. */
   readonly typedAt: (path: Path) => string | null;
-  /** Where its key stands, or the item of a list; null where it came by an alias. */
+  /** Returns the line of its key or list item, or null if it came from an alias. */
   readonly lineAt: (path: Path) => number | null;
   /** The values that YAML reads differently from how they were typed. */
   readonly otherwise: readonly ReinterpretedValue[];
@@ -95,7 +95,7 @@ function content(node: Node, spot: SourceLocation, walk: Walk): Json {
 /** Nobody reads more than this many. */
 const maxReported = 50;
 
-/** `True` is true to everybody; `yes`, `0400` and `1.10` are not what they look like. */
+/** Whether it means what it looks like. `True` does, but `yes`, `0400` and `1.10` don't. */
 const isSpelled = (typed: string, value: number | boolean): boolean => typed.toLowerCase() === String(value);
 
 function typedAt(document: Document.Parsed, path: Path): string | null {

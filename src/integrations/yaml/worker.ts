@@ -8,7 +8,7 @@ import { outlineOf } from "./outline.ts";
 import { type LinesQuery, linesOf, parseManifest } from "./parse.ts";
 import { withoutValues } from "./redact-refusal.ts";
 
-/** With `asked`, the lines of fields are answered, else the documents. */
+/** With `asked`, the worker returns the lines of those fields. Otherwise it returns the documents. */
 export interface Job {
   readonly text: string;
   readonly limits: ManifestLimits;

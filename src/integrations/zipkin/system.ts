@@ -64,7 +64,7 @@ function queryOf(wanted: WantedTraces): Readonly<Record<string, string>> {
   };
 }
 
-/** Both sides of a call may share one id: the one that was called then stands below the other. */
+/** Both sides of a call may share one span id. The called side is then nested under the caller. */
 function spansOf(trace: readonly Json[]): readonly StoredSpan[] {
   const shared = new Set(trace.filter((span) => at(span, "shared") === true).map((span) => textAt(span, "id")));
   return trace.map((span) => {
@@ -79,7 +79,7 @@ function spansOf(trace: readonly Json[]): readonly StoredSpan[] {
       name: textAt(span, "name"),
       startMs: numberAt(span, 0, "timestamp") / 1_000,
       tookMs: numberAt(span, 0, "duration") / 1_000,
-      // The tag alone says so, whatever it holds.
+      // The tag's presence marks the failure, whatever its value.
       hasFailed: at(span, "tags", "error") !== undefined,
       attribute: (key) => textAt(span, "tags", key),
     };

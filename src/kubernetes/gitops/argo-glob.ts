@@ -41,7 +41,7 @@ function fromFirstOn(places: Places, last: number): Places {
   return new Set(Array.from({ length: last + 1 - first }, (_, index) => first + index));
 }
 
-/** A class is one range or a list of signs. */
+/** A class is one range or a list of characters. */
 function isInClass(text: string, sign: string): boolean {
   const isNegated = text.startsWith("!");
   const signs = isNegated ? text.slice(1) : text;

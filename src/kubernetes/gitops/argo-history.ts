@@ -4,13 +4,13 @@ import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/js
 
 export const hasSeveralSources = (app: JsonObject): boolean => listAt(app, "spec", "sources").length > 0;
 
-/** Of a spec, an entry of the history or the result of a sync. */
+/** `holder` is a spec, a history entry or a sync result. */
 export function sourcesOf(holder: Json | undefined): readonly JsonObject[] {
   const several = listAt(holder, "sources");
   return several.length > 0 ? several.map((one) => mapAt(one)) : [mapAt(holder, "source")];
 }
 
-/** As `--to` takes it: one revision for each source, with commas between them. */
+/** Formats it as `--to` takes it: one revision for each source, separated by commas. */
 export const revisionOf = (holder: Json | undefined): string =>
   listAt(holder, "revisions").join(",") || textAt(holder, "revision");
 

@@ -67,7 +67,7 @@ function declaredBy(live: JsonObject, manager: string): JsonObject {
   return mapAt(tryJson(textAt(live, "metadata", "annotations", lastAppliedAnnotation)));
 }
 
-/** How the paths begin that the app may ignore. A rule that is not a plain pointer may cover any. */
+/** Returns the prefixes of the paths that the app may ignore. A rule that is not a plain pointer may cover any path. */
 function ignoredPaths(app: JsonObject, { kind, name, namespace }: Locator): readonly string[] {
   const object = { kind: kind.kind, group: kind.group, name, namespace: namespace ?? "" };
   const argo = listAt(app, "spec", "ignoreDifferences")

@@ -79,6 +79,6 @@ const commandOf = (set: string, place: string): string => `checks ${set} ${place
 
 const buttonOf = ({ label, command }: SuggestedFix): Button => ({ action: "run-command", label, value: command });
 
-/** So that other people's text can't pass for a row or a command. */
+/** Keeps untrusted text on one line, so that it can't pass for a row or a command. */
 const oneLine = (text: string): string =>
   `${text.slice(0, maxLineLength).replace(/[\s`]+/g, " ")}${text.length > maxLineLength ? "…" : ""}`;

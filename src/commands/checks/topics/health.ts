@@ -28,7 +28,7 @@ export const health: Check = {
     if (isRefusal(overview)) return [{ unchecked: overview.message }];
     if (!overview?.live) return [{ unchecked: `The bot has no current view of cluster ${name}.` }];
     const { causes, unread, stopped } = seen.diagnosis;
-    // The first problem of an object counts. A diagnosis looks closely at only a few, and the overview has all.
+    // Only an object's first problem counts. A diagnosis examines only a few objects, and the overview has all.
     return [
       ...(overview.isPartial ? [{ unchecked: `You may list only some workloads and pods on ${name}.` }] : []),
       ...unread.filter((one) => !stopped.includes(one)).map((unchecked) => ({ unchecked })),

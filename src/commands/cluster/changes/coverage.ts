@@ -1,4 +1,4 @@
-// Says how much of the period that was asked for the answer of `changes` covers, and where the rest is.
+// Explains how much of the requested period the answer of `changes` covers, and where to find the rest.
 
 import { formatCovered, onlyTheLast } from "../../../core/messages/partial-period.ts";
 import { recentChangesRetentionMs, type SeenChanges } from "../../../core/ports/recent-changes.ts";
@@ -21,7 +21,8 @@ export function gapsOf(facts: Facts, { isForProgram }: { readonly isForProgram: 
       ? []
       : [`The bot's own requests are listed for ${onlyTheLast(until - own.lookedBackTo, askedMs)}.`];
   if (from <= since) return requests.length === 0 ? [] : [...requests, ...more];
-  // Whoever names no period wants the newest changes. An empty answer would still read as a quiet time.
+  // A person who names no period wants the newest changes, but an empty answer would still suggest that nothing
+  // happened.
   const isListed = seen.changes.length + own.requests.length > 0;
   if (!facts.isTyped && isListed && from === seen.gaplessSince) return [];
   const earlier = hasRevisions

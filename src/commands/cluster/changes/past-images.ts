@@ -7,7 +7,7 @@ import { shortImage } from "../../../kubernetes/images.ts";
 import { readLive } from "../../../kubernetes/live/live.ts";
 import { listRevisions } from "../../../kubernetes/live/revisions.ts";
 
-/** Each takes two calls. */
+/** Each lookup takes two calls. */
 const maxLookedUp = 10;
 const kinds = ["Deployment", "StatefulSet", "DaemonSet"];
 

@@ -27,11 +27,11 @@ import { formatRecentChange } from "./format-change.ts";
 interface Line {
   readonly at: number;
   readonly text: Text;
-  /** Lower says more. */
+  /** A lower rank is more informative. */
   readonly rank: number;
 }
 
-/** Up to `maxUnfolded` lines fit a phone's screen. Of more, `shownOfMany` are shown and the others folded. */
+/** Up to `maxUnfolded` lines fit a phone's screen. If there are more, `shownOfMany` are shown and the rest are folded. */
 const maxUnfolded = 8;
 const shownOfMany = 5;
 const maxFolded = 50;

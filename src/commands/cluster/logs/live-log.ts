@@ -23,7 +23,7 @@ export interface LiveLog {
   readonly log: LogText;
   /** The program that wrote it ended with an error. */
   readonly hasFailed: boolean;
-  /** When the run of the container began that wrote it, in ms. Absent where that is not known. */
+  /** When the container run that wrote the log began, in ms. Absent if unknown. */
   readonly startedAt?: number;
 }
 
@@ -153,7 +153,7 @@ function endedWithError(pod: KubeObject, container: string, { previous }: Args):
   return !noErrorCodes.includes(numberAt(status, 0, state, "terminated", "exitCode"));
 }
 
-/** Of one container, or of all of the pod's. */
+/** Counts the restarts of one container, or of all containers of the pod. */
 function restartsOf(pod: KubeObject, container?: string): number {
   return containerStatuses(pod, "app-first")
     .filter((one) => container === undefined || textAt(one, "name") === container)

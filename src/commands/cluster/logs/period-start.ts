@@ -1,4 +1,4 @@
-// Finds whether a log or trace system has anything from the start of a long period. None says how long it keeps data.
+// Checks whether a log or trace system has any data from the start of a long period, because none reports its retention.
 
 import { formatCovered } from "../../../core/messages/partial-period.ts";
 import { formatDuration, hourMs, minuteMs } from "../../../core/time/duration.ts";
@@ -11,7 +11,7 @@ interface Range {
 /** Every system keeps this much, and a shorter period is not worth another query. */
 const alwaysKeptMs = 6 * hourMs;
 
-/** The first tenth of the period, in whole minutes. null where there is no doubt that it is kept. */
+/** Returns the first tenth of the period, in whole minutes, or null if it is certainly retained. */
 export function startOf({ fromMs, untilMs }: Range): Range | null {
   if (untilMs - fromMs <= alwaysKeptMs + minuteMs) return null;
   return { fromMs, untilMs: fromMs + Math.ceil((untilMs - fromMs) / 10 / minuteMs) * minuteMs };

@@ -41,7 +41,7 @@ export async function searchLogs(logs: LogSearch, sought: LogSearchQuery): Promi
   };
 }
 
-/** Any line of the place, whatever its text. A refusal tells nothing, and the search itself was answered. */
+/** Searches for any line in the scope. A refusal is ignored, because the search itself was answered. */
 export async function hasLinesIn(logs: LogSearch, sought: LogSearchQuery): Promise<boolean> {
   const lines = await logs.lines({ ...sought, text: "", level: null }, 1);
   return isRefusal(lines) || lines.found.length > 0;

@@ -31,7 +31,7 @@ export interface PreparedDocument {
   readonly after: KubeObject | null;
   /** Send with force: the conflicts are all with earlier applies of this bot, or the person asked for it. */
   readonly force: boolean;
-  /** Fields taken over from others because the person asked for it. */
+  /** The fields that are taken over from other managers at the person's request. */
   readonly takes: readonly FieldConflict[];
   readonly unchanged: boolean;
   /** The autoscalers and disruption budgets of a workload whose replicas change. */
@@ -44,11 +44,11 @@ export type ConflictMode = (typeof conflictModes)[number];
 
 export interface ApplyOptions {
   readonly conflicts: ConflictMode;
-  /** For documents that name no namespace. */
+  /** The default for documents that name no namespace. */
   readonly namespace: string | null;
 }
 
-/** Where a document would go: its kind on that cluster, namespace and name. */
+/** Resolves a document's kind, namespace and name on that cluster. */
 export async function locate(
   cluster: Cluster,
   document: ManifestDocument,
@@ -141,7 +141,7 @@ async function finished(cluster: Cluster, sent: Sent, after: KubeObject | null):
   return isRefusal(neighbours) ? neighbours : { ...sent, after, unchanged, neighbours };
 }
 
-/** The document without what a client must not send in server-side apply. */
+/** Returns the document without the fields that a client must not send in server-side apply. */
 function bodyOf(content: JsonObject, place: Locator): JsonObject {
   const { status: _status, ...body } = content;
   const {

@@ -7,7 +7,7 @@ import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { type ApplyOptions, type ConflictingDocument, type PreparedDocument, prepareDocument } from "./apply-object.ts";
 import { conflictRefusal } from "./conflicts.ts";
 
-/** Each takes a few calls; more at once would only wait in the API server's own queue. */
+/** Each document takes a few calls. More at once would only wait in the API server's queue. */
 const atOnce = 8;
 /** Nobody fixes more errors than this at once. */
 const maxErrorsShown = 10;

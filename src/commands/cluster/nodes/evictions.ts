@@ -102,7 +102,7 @@ export function checkOverlappingBudgets(
   return null;
 }
 
-/** Finished and waiting pods disrupt nothing (kubernetes pkg/registry/core/pod/storage/eviction.go, canIgnorePDB). */
+/** Evicting a finished or pending pod disrupts nothing (kubernetes pkg/registry/core/pod/storage/eviction.go, canIgnorePDB). */
 function guards(budget: KubeObject, pod: KubeObject): boolean {
   return (
     !isFinished(pod) &&

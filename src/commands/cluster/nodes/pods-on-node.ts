@@ -5,7 +5,7 @@ import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { controllerOf } from "../../../kubernetes/drain.ts";
 
-/** More than any kubelet runs. */
+/** This is more pods than any kubelet runs. */
 const maxPods = 2_000;
 
 export interface PodsOnNode {

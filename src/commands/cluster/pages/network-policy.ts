@@ -16,7 +16,8 @@ export async function networkPolicyPage(cluster: Cluster, policy: KubeObject): P
 /** A direction listed in `policyTypes` is closed if it has no rule. An unlisted direction is not restricted. */
 export function networkPolicyParts(policy: KubeObject, pods: RelatedObjects): readonly Part[] {
   const said = listAt(policy, "spec", "policyTypes").map(String);
-  // Without types: Ingress always, Egress where there are rules for it (networking.k8s.io/v1, NetworkPolicySpec).
+  // Without `policyTypes`, Ingress always applies, and Egress applies if it has rules (networking.k8s.io/v1,
+  // NetworkPolicySpec).
   const types =
     said.length > 0 ? said : ["Ingress", ...(listAt(policy, "spec", "egress").length > 0 ? ["Egress"] : [])];
   const way = (type: "Ingress" | "Egress", word: "from" | "to"): string => {

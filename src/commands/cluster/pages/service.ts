@@ -44,7 +44,7 @@ function serviceParts(service: KubeObject, pods: RelatedObjects, slices: Related
   ];
 }
 
-/** `http 80 → 8080/TCP`, with the port of the nodes where there is one. */
+/** `http 80 → 8080/TCP`, with the node port if there is one. */
 function portText(port: Json): string {
   const name = textAt(port, "name");
   const to = at(port, "targetPort") ?? numberAt(port, 0, "port");

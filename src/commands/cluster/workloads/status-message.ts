@@ -23,7 +23,7 @@ export interface ClusterStatus extends Partial<Omit<Completed, "overview">> {
   readonly scope: OverviewScope;
   /** null while the cache is not warm, or if the cluster has been unreachable since start-up. */
   readonly overview: Overview | null;
-  /** Whether that is only because the bot has just started. */
+  /** The overview is missing only because the bot has just started. */
   readonly isLoading: boolean;
 }
 
@@ -82,7 +82,7 @@ function podsOf([one]: readonly ClusterStatus[]): PodsSeen | undefined {
   const { ready, desired, health } = row;
   const { troubled } = one.overview;
   const isSlow = (pod: UnhealthyPod) => passingReasons.includes(pod.reason) && pod.sinceMs < slowStartMs;
-  // Beside a healthy workload, a pod in trouble is one that has ended and is left over.
+  // If the workload is healthy, an unhealthy pod is a leftover that has ended.
   const reason = health === "healthy" ? null : (troubled.find((pod) => !isSlow(pod))?.reason ?? null);
   if (ready === 0 || health === "stuck" || reason !== null) return { ready, desired, reason, state: "failing" };
   const isReady = health === "healthy" || (health === "paused" && ready >= desired);
@@ -119,7 +119,7 @@ function unwell(overview: Overview | null): readonly WorkloadRow[] {
 
 const isWell = ({ health }: WorkloadRow): boolean => health === "healthy" || health === "scaled-to-zero";
 
-/** Pods in trouble that neither the row of a workload nor the result of a Job or Spark run speaks for. */
+/** Returns the unhealthy pods that no workload row, Job result or Spark run accounts for. */
 const strayPods = (overview: Overview | null): readonly UnhealthyPod[] =>
   (overview?.troubled ?? []).filter(
     ({ workload }) => !/^(?:Deployment|StatefulSet|DaemonSet|Rollout|Job|SparkApplication|Pod)\//.test(workload),
@@ -195,7 +195,7 @@ function countsOf(scope: OverviewScope, { pods, nodes, isPartial }: Overview, on
   ];
 }
 
-/** The workloads that have no line of their own. Beside a problem, healthy ones are folded away. */
+/** Renders the workloads that have no line of their own. If there is a problem, the healthy ones are folded. */
 function otherWorkloads(
   one: ClusterStatus,
   all: readonly WorkloadRow[],
@@ -242,7 +242,7 @@ function staleWarningParts({ cluster }: ClusterStatus, { live, asOf }: Overview)
   return [{ kind: "text", icon: "warn", text }];
 }
 
-/** Said only where the cluster's name does not say it. */
+/** Shown only if the cluster's name does not include it. */
 function environmentOf(one: ClusterStatus): string {
   return one.environment === one.cluster ? "" : ` (${one.environment})`;
 }
@@ -258,7 +258,7 @@ function titleOf(one: ClusterStatus): string {
   }
 }
 
-/** Short, so that a phone shows readiness and health beside it: kubectl's short kinds, and no namespace in a namespace. */
+/** Kept short, so that a phone also shows readiness and health. It uses kubectl's short kinds, and omits a known namespace. */
 function rowOf(row: WorkloadRow, scope: OverviewScope["kind"]): readonly string[] {
   const kind = row.object.kind.shortNames[0] ?? row.object.kind.singular;
   const name = `${kind}/${row.object.name}`;

@@ -35,7 +35,7 @@ const kinds = {
   Rollouts: rolloutResource,
 } as const;
 
-/** An overview is the same object for a second at most, and so is what was read beside it, for each reader. */
+/** An overview is cached for a second at most, and so is the extra data that was read for each reader. */
 const kept = new WeakMap<Overview, Map<string, Completed>>();
 const readerOf = ({ person, stepOf }: CommandContext): string => JSON.stringify([person, stepOf]);
 

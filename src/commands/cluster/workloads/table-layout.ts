@@ -3,7 +3,7 @@ import { code, type Piece } from "../../../core/messages/message.ts";
 import type { TableLayout } from "../../../core/messages/phone-table.ts";
 import { counted } from "../../../core/text/plural.ts";
 
-/** As Kubernetes and the common operators name them, the most telling first. */
+/** Column names that Kubernetes and the common operators use, the most informative first. */
 const verdicts = ["HEALTH STATUS", "STATUS", "PHASE", "STATE", "READY", "SYNC STATUS", "COMPLETIONS"];
 const fine = /^(?:running|ready|active|bound|available|healthy|synced|true|approved,issued|)$/i;
 const ended = /^(?:completed?|succeeded)$/i;
@@ -27,7 +27,7 @@ const isOfPods = (columns: readonly string[]): boolean =>
 
 const maxPodLines = 4;
 
-/** A phone cuts off READY and RESTARTS, so this says what they hold. Nothing for other kinds. */
+/** A phone cuts off READY and RESTARTS, so these lines repeat their values. Empty for other kinds. */
 export function podLines(columns: readonly string[], rows: readonly (readonly string[])[]): readonly Piece[] {
   if (!isOfPods(columns)) return [];
   const { isProblem } = layoutOf(columns);

@@ -55,7 +55,7 @@ const removal = (api: KubeObject): Next => ({
 
 const maxResults = 2;
 
-/** What it does to the target, or else to the first that it harms. */
+/** Describes its effect on the target, or else on the first object that it harms. */
 function resultsOf({ target }: World, harmed: readonly Named[]): readonly Evidence[] {
   const asked = harmed.filter((one) => target !== null && keyOf(one) === keyOf(target));
   return (asked.length > 0 ? asked : harmed).slice(0, maxResults).map(({ kind, name }) => ({

@@ -13,7 +13,7 @@ import type { World } from "../world.ts";
 /** Metrics of new pods take some minutes. */
 const settlingMs = 5 * minuteMs;
 
-/** What an autoscaler scales. */
+/** Returns the autoscaler's target. */
 export const scaledBy = (autoscaler: KubeObject): Named => ({
   kind: textAt(autoscaler, "spec", "scaleTargetRef", "kind"),
   namespace: textAt(autoscaler, "metadata", "namespace"),
@@ -144,7 +144,7 @@ const targetMissing: Cause = {
     }),
 };
 
-/** A workload without an autoscaler whose name is that of this one, or close to that of its target. */
+/** Returns a workload without an autoscaler whose name equals this autoscaler's, or is close to that of its target. */
 function meantBy(world: World, autoscaler: KubeObject): Named | undefined {
   const scaled = new Set(world.all("HorizontalPodAutoscaler").map((one) => keyOf(scaledBy(one))));
   return [...workloadsIn(world, autoscaler), ...world.all("Rollout")]

@@ -121,7 +121,7 @@ export const barriers: readonly Barrier[] = [
     edit: () => "Add or uncordon a node where the volume is.",
   },
   {
-    // What is wrong with the claim is a cause of its own, and explains this one.
+    // A problem with the claim is a separate cause, and explains this one.
     slug: "waits-for-volume",
     obstacle: "claim",
     weight: 60,

@@ -15,7 +15,7 @@ interface Obstacle {
   readonly object: KubeObject;
   /** Continues “frontage calls stock, …”. */
   readonly says: string;
-  /** By how well the caller's state fits; 0 where that is no finding. */
+  /** The weight for each state of the caller. 0 means no finding. */
   readonly weights: Readonly<Record<Call["harm"], number>>;
   readonly next: readonly Next[];
 }

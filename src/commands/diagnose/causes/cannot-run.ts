@@ -14,7 +14,7 @@ import type { World } from "../world.ts";
 import { lackingIn } from "./missing-settings.ts";
 
 interface StartFailure {
-  /** The words of the kubelet, the runtime or the log. */
+  /** The message of the kubelet, the runtime or the log. */
   readonly said: string;
   readonly what: string;
 }
@@ -24,7 +24,7 @@ type Look = (world: World, pod: KubeObject, container: Container) => StartFailur
 const execErrors =
   /executable file not found|no such file|not found|permission denied|exec format error|cannot execute/i;
 
-/** Without the chain of programs that passed the error on. */
+/** Strips the chain of programs that passed the error on. */
 const innermost = (said: string): string =>
   brief(said.replace(/^.*(?:container process|container init|desc =):? /s, "").replace(/: unknown$/, ""), 160);
 

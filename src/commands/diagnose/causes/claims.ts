@@ -96,7 +96,7 @@ function unbound(world: World, claim: KubeObject): Unbound | null {
   return { why: "provisioner", said: last.message, weight: last.reason === "ExternalProvisioning" ? 70 : 90 };
 }
 
-/** undefined for a claim whose volume is to be provisioned, and not to be found among those that exist. */
+/** Returns undefined for a claim whose volume will be provisioned instead of chosen from existing ones. */
 function withoutFit(world: World, claim: KubeObject, told: string | undefined): Unbound | null | undefined {
   const [name, named] = [at(claim, "spec", "storageClassName"), textAt(claim, "spec", "volumeName")];
   const storageClass: Named = { kind: "StorageClass", namespace: "", name: classIn(claim) };

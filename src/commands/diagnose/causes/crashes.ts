@@ -1,4 +1,4 @@
-// Finds containers whose program exits: with an error, or without one where it is meant to keep running.
+// Finds containers whose program exits with an error, or exits cleanly although it should keep running.
 
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containerWith } from "../../../kubernetes/health/container-trouble.ts";

@@ -42,7 +42,7 @@ const notIssued: Cause = {
       const ready = notReady(world, certificate);
       const secret = secretOf(certificate, textAt(certificate, "spec", "secretName"));
       const held = world.certificate(secret);
-      // While the old one is valid nobody notices.
+      // Nobody notices while the old certificate is valid.
       if (ready === null || (held !== undefined && held.notAfter > world.at)) return [];
       const hosts = listAt(certificate, "spec", "dnsNames").slice(0, 3);
       const issuing = conditionIn(certificate, "Issuing");

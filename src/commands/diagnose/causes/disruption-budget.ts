@@ -46,7 +46,7 @@ const drainBlocked: Cause = {
           {
             object: nameOf(budget),
             since: conditionIn(budget, "DisruptionAllowed")?.since ?? null,
-            // Its pods run; it is the node that can't be emptied.
+            // The pods run. The problem is that the node can't be drained.
             harmed: [nameOf(node)],
             says: `${name} can't be drained: the disruption budget of ${workload.namespace}/${workload.name} allows no eviction`,
             evidence: [

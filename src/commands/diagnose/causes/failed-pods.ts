@@ -32,8 +32,8 @@ function endedOf(world: World, pod: KubeObject): Ended | null {
 }
 
 /**
- * Nothing replaces a bare pod. Other failures matter if they are recent and the workload lacks pods, or if they
- * repeat: the successors are then ready only until it is their turn.
+ * Nothing replaces a bare pod, so it always matters. Other failures matter if they are recent and the workload lacks
+ * pods, or if they repeat, because the replacements will then fail too.
  */
 function matters(world: World, { workload, pods, sign }: Group<Ended>): boolean {
   const ages = pods.map((pod) => world.at - (endedOf(world, pod)?.since ?? 0));

@@ -44,7 +44,7 @@ const failed: Cause = {
 
 const stuck: Cause = {
   slug: "helm-release-stuck",
-  // It explains nothing that fails in the pods, and stays when that is fixed.
+  // It explains no failure in the pods, and remains when those are fixed.
   layer: "signal",
   comesFrom: [],
   means: "An install or upgrade by Helm was broken off. Helm refuses the next one: “another operation is in progress”.",

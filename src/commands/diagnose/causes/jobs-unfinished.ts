@@ -11,7 +11,7 @@ import { nameOf } from "../named.ts";
 import { groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import type { World } from "../world.ts";
 
-/** Nothing in a pod says which containers only serve the others, so names and images have to. */
+/** A pod's spec does not mark its helper containers, so they are recognised by name and image. */
 const helpers =
   /proxy|envoy|istio|linkerd|consul|sidecar|shipper|fluent|filebeat|promtail|vector|agent|exporter|collector|tunnel|pgbouncer/i;
 const isHelper = ({ name, spec }: Container): boolean =>

@@ -87,7 +87,7 @@ const cronCause = ({ reasons, atLeast, says, edit, still, ...words }: CronCause)
       const active = activeOf(world, cron);
       return [
         {
-          // Events of a run that hangs for days are gone by then.
+          // The events of a run that has hung for days have expired by then.
           since: earliest([
             firstSeen(event),
             reasons.includes(ACTIVE) ? momentAt(active, "status", "startTime") : null,

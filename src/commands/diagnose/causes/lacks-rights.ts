@@ -63,7 +63,7 @@ export const lacksRights: Cause = {
     }),
 };
 
-/** A program ends at the first refusal, so the verbs that it would ask for next are given with it. */
+/** A program exits at its first denial, so this also includes the verbs that it would need next. */
 function verbsFor({ verb, resource }: Right): { readonly verbs: readonly string[]; readonly why: string } {
   if (verb === "list" || verb === "watch")
     return { verbs: ["get", "list", "watch"], why: ", with the others that a controller needs to follow objects" };

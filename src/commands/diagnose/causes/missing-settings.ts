@@ -10,7 +10,7 @@ import { formatPodCount, groupPodsBySymptom, namedIn, onWorkload, problemSince }
 import { type DependsOn, releaseBehind, rollbackSteps } from "../release.ts";
 import type { World } from "../world.ts";
 
-/** The kubelet's words: k8s.io/kubernetes pkg/kubelet/kubelet_pods.go and pkg/volume. */
+/** The kubelet's messages, from k8s.io/kubernetes pkg/kubelet/kubelet_pods.go and pkg/volume. */
 const missingObject = /(configmap|secret)s? "([^"/]+(?:\/[^"]+)?)" not found/i;
 const missingItem = /for volume "([^"]+)".*references non-existent (config|secret) key: (\S+)/;
 const missingKey = /couldn't find key (\S+) in (ConfigMap|Secret) ([^\s/]+)\/(\S+)/i;

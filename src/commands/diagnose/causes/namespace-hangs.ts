@@ -7,7 +7,7 @@ import type { Cause } from "../cause.ts";
 import type { Evidence, Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
 
-/** Deleting what is in it takes a while. */
+/** Deleting a namespace's content takes a while. */
 const usualMs = 5 * minuteMs;
 
 /** Source: k8s.io/kubernetes pkg/controller/namespace/deletion/status_condition_utils.go */

@@ -37,7 +37,7 @@ const seeRules = (policy: KubeObject): Next => ({
 const isController = (pod: KubeObject): boolean =>
   /ingress|gateway|traefik|envoy|haproxy|kong|contour/.test(nameOf(pod).name);
 
-/** Who is shut out of a service's ports by new policies: everybody, or whoever comes by its ingress. */
+/** Returns who new policies block from a service's ports: everybody, or callers that come through its ingress. */
 function closedTo(world: World, service: KubeObject) {
   const pod = podsBehind(world, service).find(isReady);
   // A headless service only provides DNS names.
@@ -142,7 +142,7 @@ const blocksCall: Cause = {
         {
           object: nameOf(policy),
           since: null,
-          // The callee's pods are well, and their causes are not this one's effects.
+          // The callee's pods are healthy, and their causes are not effects of this one.
           harmed: [
             ...(harm === "none" ? [nameOf(workload)] : pods.map(nameOf)),
             ...(direction === "Ingress" && isReady(target) ? [nameOf(world.workload(target))] : []),

@@ -113,7 +113,7 @@ const silent: Cause = {
 
 const kubeletConditions = ["Ready", "NetworkUnavailable", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
-/** Only a condition's name says which status is the bad one: KernelDeadlock is bad when True, StorageReady when False. */
+/** Only a condition's name shows which status is bad: KernelDeadlock is bad when True, StorageReady when False. */
 function isProblem(condition: Json): boolean {
   const [type, status] = [textAt(condition, "type"), textAt(condition, "status")];
   if (kubeletConditions.includes(type)) return false;

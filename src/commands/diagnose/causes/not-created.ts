@@ -17,7 +17,7 @@ import { oneNodeEvidence } from "../restarts.ts";
 import type { World } from "../world.ts";
 import { isBeforeFirstStart, lackingIn } from "./missing-settings.ts";
 
-/** Volumes are attached and mounted within this, also where the pod before them has just gone. */
+/** Volumes are attached and mounted within this time, even if the previous pod has just been deleted. */
 const creatingMs = 2 * minuteMs;
 
 /** The kubelet's and the attach/detach controller's reasons for events. */
@@ -40,7 +40,7 @@ interface Hangs {
 function hangs(world: World, pod: KubeObject): Hangs | null {
   const waits = containersOf(pod).some(({ waits }) => ["ContainerCreating", "PodInitializing"].includes(waits));
   if (!isWanted(pod) || !waits || !isBeforeFirstStart(pod) || textAt(pod, "spec", "nodeName") === "") return null;
-  // A mount that times out says less than the one that failed before it.
+  // A mount timeout is less informative than the failure before it.
   const told = world
     .events(nameOf(pod))
     .filter((event) => Object.hasOwn(reasons, textAt(event, "reason")))

@@ -18,7 +18,7 @@ import { readyNowEvidence } from "../restarts.ts";
 import type { World } from "../world.ts";
 import { logStep } from "./crashes.ts";
 
-/** One crash is common, as while a database starts. One kill for memory tends to come again. */
+/** One crash is common, such as while a database starts. An out-of-memory kill tends to repeat. */
 function hasRestarted(world: World, pod: KubeObject, container: Container): boolean {
   const { end, restarts, state } = container;
   if (state !== "running" || end === null || isLost(end) || world.at - (end.finishedAt ?? 0) > hourMs) return false;
@@ -50,7 +50,7 @@ const restarted: Cause = {
     }),
 };
 
-/** A resize in place that is not done, with the kubelet's words to append to a sentence. */
+/** Returns an unfinished in-place resize, with the kubelet's message to append to a sentence. */
 export function resizeOf(pod: KubeObject): { readonly since: number | null; readonly why: string } | null {
   const open = ["PodResizePending", "PodResizeInProgress"]
     .map((type) => conditionIn(pod, type))

@@ -26,7 +26,7 @@ export const preempted: Cause = {
     return ["Deployment", "StatefulSet"].flatMap((kind) =>
       world.all(kind).flatMap((workload) => {
         const { namespace, name } = nameOf(workload);
-        // Preempted pods are gone: their names tell whose they were.
+        // Preempted pods are gone, so their owners are derived from their names.
         const parents = [
           name,
           ...world

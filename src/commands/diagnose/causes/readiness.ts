@@ -21,7 +21,7 @@ import { logStep } from "./crashes.ts";
 const startingMs = 2 * minuteMs;
 const recentMs = 10 * minuteMs;
 
-/** Since when a running pod is not ready; null where it is, or still starts. */
+/** Returns since when a running pod has been unready, or null if it is ready or still starting. */
 function unreadySince(world: World, pod: KubeObject): number | null {
   const since = changedAt(pod, "Ready");
   if (!isWanted(pod) || textAt(pod, "status", "phase") !== "Running" || isTrue(pod, "Ready") || since === null)

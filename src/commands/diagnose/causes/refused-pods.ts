@@ -20,7 +20,7 @@ interface RefusalCause extends Pick<Cause, "slug" | "layer" | "means" | "fix"> {
 const resources = fieldsOf(["resources", "priorityClassName"], ["resources"]);
 
 const known: readonly RefusalCause[] = [
-  // First: a policy may quote any of the others.
+  // This comes first, because a policy's message may quote any of the others.
   {
     slug: "policy-refuses-pods",
     layer: "configuration",

@@ -61,7 +61,7 @@ const evictedAgain: Cause = {
   find: (world) => {
     const repeats = (one: Symptom): boolean => one.kind === "evicted" && one.level !== "noted";
     const evicting = servingWorkloads(world).filter((one) => healthOf(world, one).symptoms.some(repeats));
-    // Evicted pods that are still there tell more.
+    // Evicted pods that still exist are better evidence.
     const told =
       evicting.length === 0 ? [] : failedPods.flatMap(({ find }) => find(world)).map(({ object }) => keyOf(object));
     return evicting

@@ -90,7 +90,7 @@ const movingTag: Cause = {
     }),
 };
 
-/** The tag stands after the last slash: before it a colon is a registry's port. */
+/** The tag follows the last slash. A colon before that slash starts a registry's port. */
 const isMoving = (image: string): boolean => /^[^:]+(?::latest)?$/.test(image.split("/").at(-1) ?? "");
 
 /** Reported only when the node is the target. Otherwise a cordon matters only if pods wait for the node. */
@@ -149,7 +149,7 @@ const steererOf = (world: World, workload: KubeObject): KubeObject | undefined =
 const byWhom = (steerer: KubeObject | undefined): string =>
   steerer === undefined ? "" : ` under ${nameOf(steerer).kind} ${nameOf(steerer).name}`;
 
-/** What controls the replicas would take a change by hand back. */
+/** Whatever controls the replicas would revert a manual change. */
 export function scaleUpSteps(world: World, workload: KubeObject): readonly Next[] {
   const steerer = steererOf(world, workload);
   return steerer === undefined

@@ -10,7 +10,7 @@ import { releaseOf, revisionOf, rollbackSteps } from "../release.ts";
 import { nodeRequirementsText } from "../scheduling-details.ts";
 import type { World } from "../world.ts";
 
-/** A rollout on hold or late says so in its condition Progressing; source: k8s.io/kubernetes pkg/controller/deployment. */
+/** A paused or late rollout reports that in its Progressing condition (k8s.io/kubernetes pkg/controller/deployment). */
 const progress = (workload: KubeObject) => conditionIn(workload, "Progressing");
 
 const late: Cause = {
@@ -128,7 +128,7 @@ const held: Cause = {
   },
 };
 
-/** Common on purpose, as for a GPU driver without GPU nodes, so it is told only to a person who asks about it. */
+/** This is often intended, as for a GPU driver without GPU nodes, so it is reported only to a person who asks about it. */
 const nowhere: Cause = {
   slug: "daemonset-without-nodes",
   layer: "rollout",

@@ -10,7 +10,7 @@ import { failuresOf } from "../custom/status.ts";
 import { keyOf, type Named, nameOf } from "../named.ts";
 import type { World } from "../world.ts";
 
-/** A DestinationRule may also be in the mesh's root namespace, so only one beside the service proves anything. */
+/** A DestinationRule may also be in the mesh's root namespace, so only one in the service's namespace is conclusive. */
 function checkSubset(world: World, service: Named, name: string): string | null {
   const rules = world
     .all("DestinationRule")

@@ -28,7 +28,7 @@ const usedPorts = memoizeWeak(
     ]),
 );
 
-/** Where one port fits, another may be for what is switched off, such as metrics. It counts only if it is used. */
+/** If one port matches, another may belong to a disabled feature, such as metrics. It counts only if it is used. */
 function unfit(world: World, service: KubeObject, isWrong: (port: Json) => boolean): readonly Json[] {
   const ports = listAt(service, "spec", "ports");
   const wrong = ports.filter(isWrong);
@@ -82,7 +82,7 @@ const missingPort: Cause = {
 const declaredIn = (pod: KubeObject): readonly number[] =>
   portsIn(pod).map((port) => numberAt(port, 0, "containerPort"));
 
-/** A port need not be declared. A probe, an argument or a variable that names it shows as well that the program has it. */
+/** A port need not be declared. A probe, an argument or a variable that names it also shows that the program listens on it. */
 const mayListen = (pod: KubeObject, port: number): boolean =>
   new RegExp(`(?<![\\d.])${port}(?![\\d.])`).test(
     JSON.stringify(
@@ -99,7 +99,10 @@ const mayListen = (pod: KubeObject, port: number): boolean =>
 
 const sidePort = /metric|prom|health|admin|debug|status|stats|monitor|manage|telemetry|jmx|pprof|probe/;
 
-/** `isSure`: each container declares a port that is not for monitoring, so its author does declare what it serves. */
+/**
+ * `isSure` means that each container declares a port that is not for monitoring, so its author does declare the ports
+ * that it serves.
+ */
 const undeclared =
   (isSure: boolean): Cause["find"] =>
   (world) =>

@@ -34,7 +34,7 @@ const silence = (on: Named, matchers: string): Next => ({
   words: `${matchers} --for 1h`,
 });
 
-/** Alerts name a service more often than the workload behind it, which people ask about. */
+/** Alerts name a service more often than the workload behind it, which is what people ask about. */
 function behind({ target, dependents }: World, object: Named): readonly Named[] {
   if (target === null || object.kind !== "Service") return [];
   return dependents(target).some((one) => keyOf(one) === keyOf(object)) ? [target] : [];

@@ -35,7 +35,7 @@ const running = fieldsOf(["nodeSelector", "affinity"], ["image", "command", "arg
 const restartedAt = (template: Json | undefined): string =>
   textAt(template, "metadata", "annotations", "kubectl.kubernetes.io/restartedAt");
 
-/** After a mere restart, the pod's successor would fail as it does. */
+/** After a plain restart, the pod's replacement would fail in the same way. */
 function isOnlyRestarted(set: KubeObject, pod: KubeObject): boolean {
   const template = mapAt(set, "spec", "template");
   return restartedAt(template) !== restartedAt(pod) && canonicalJson(running(template)) === canonicalJson(running(pod));

@@ -1,4 +1,4 @@
-// Reports a workload that is judged to fail although no other cause was found, so that it never looks well.
+// Reports a failing workload for which no other cause was found, so that it never appears healthy.
 import type { SymptomKind } from "../../../kubernetes/health/symptom.ts";
 import type { Cause } from "../cause.ts";
 import { healthOf, podOf, servingWorkloads } from "../health.ts";

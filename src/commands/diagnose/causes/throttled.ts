@@ -12,7 +12,7 @@ import type { Finding, Next } from "../finding.ts";
 import { nameOf } from "../named.ts";
 import type { World } from "../world.ts";
 
-/** Two things that begin within this time began together. */
+/** Two events that begin within this time count as simultaneous. */
 const nearMs = 10 * minuteMs;
 const timedOut = /deadline exceeded|Client\.Timeout|timed out/;
 

@@ -1,4 +1,4 @@
-// Finds what is plainly not right where no other cause looks: a pod that stays unready, a deletion that does not end.
+// Finds obvious problems that no other cause covers: a pod that stays unready, or a deletion that does not end.
 import { listAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
@@ -24,7 +24,7 @@ const speakForPods = [
   "ScheduledSparkApplication",
 ];
 
-/** Nothing says what it waits for, so it gets more time than a pod with a known cause. */
+/** It is unknown what the pod waits for, so it gets more time than a pod with a known cause. */
 const patienceMs = 10 * minuteMs;
 
 function isUnspokenFor(world: World, pod: KubeObject): boolean {
@@ -38,7 +38,7 @@ function isUnspokenFor(world: World, pod: KubeObject): boolean {
 
 const podNotReady: Cause = {
   slug: "pod-not-ready",
-  // Last, so that every cause of the pod stands above it.
+  // This is the last layer, so that every other cause of the pod ranks above it.
   layer: "signal",
   means: "A pod has not become ready, and no workload counts it as missing. Alone, it says that no cause was found.",
   shownBy: "The pod's condition Ready, not true for 10 minutes.",

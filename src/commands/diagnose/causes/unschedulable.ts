@@ -35,7 +35,7 @@ const isBehind = ({ obstacle, resource }: Barrier, found: Unscheduled): boolean 
 
 const placing = ["nodeSelector", "affinity", "tolerations", "topologySpreadConstraints", "runtimeClassName"];
 
-/** What a release must have changed to be the reason for an obstacle. */
+/** The template fields that a release must have changed to be the reason for an obstacle. */
 function dependsOn(obstacle: Obstacle): DependsOn | undefined {
   if (obstacle === "other") return undefined;
   if (obstacle === "room") return fieldsOf([...placing, "resources", "priorityClassName"], ["resources"]);
@@ -45,7 +45,7 @@ function dependsOn(obstacle: Obstacle): DependsOn | undefined {
   );
 }
 
-/** What a node autoscaler says about the pod. Where there is one, nobody adds nodes by hand. */
+/** Returns a node autoscaler's events about the pod. If there is an autoscaler, nobody adds nodes by hand. */
 function ofAutoscaler(world: World, pod: KubeObject): { evidence: readonly Evidence[]; next: readonly Next[] } {
   const event = autoscalerEvent(world, pod);
   if (event === undefined) return { evidence: [], next: [] };
@@ -59,7 +59,7 @@ function ofAutoscaler(world: World, pod: KubeObject): { evidence: readonly Evide
   };
 }
 
-/** A rolling update starts a new pod before it ends an old one, which may be what is in the way. */
+/** A rolling update starts a new pod before it stops an old one, and the old one may be the obstacle. */
 function ofSurge(world: World, { workload, pods, sign }: Group<Unscheduled>): readonly Next[] {
   if (workload.kind !== "Deployment" || !["port", "neighbours", "room"].includes(sign.obstacle)) return [];
   const sets = new Set(pods.map(world.controller));

@@ -13,7 +13,7 @@ import type { World } from "../world.ts";
 
 const isFull = /no space left on device|\bENOSPC\b|disk quota exceeded/i;
 
-/** The claim that a container writes to; the log's path tells which, where there are several. */
+/** Returns the claim that a container writes to. If there are several, the path in the log decides. */
 function claimBehind(pod: KubeObject, container: Json, line: string): string {
   const found = listAt(container, "volumeMounts").flatMap((mount) => {
     const volume = listAt(pod, "spec", "volumes").find((one) => textAt(one, "name") === textAt(mount, "name"));

@@ -1,4 +1,4 @@
-// Decides which failures of custom resources count, and what suffers from them.
+// Decides which failures of custom resources count, and which objects they affect.
 import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
@@ -68,7 +68,10 @@ export function ownedBy(world: World, object: KubeObject): readonly Named[] {
   ].map(nameOf);
 }
 
-/** What it serves, up to the workloads, so that their diagnoses show it. Pods are left out: their own causes are others. */
+/**
+ * Returns what it serves, up to the workloads, so that their diagnoses show it. Pods are left out, because they have
+ * other causes.
+ */
 export function servedWith(world: World, object: KubeObject): readonly Named[] {
   const routes = world.custom.filter(
     (one) => isRoute(one) && reliedOnBy(one).some((to) => keyOf(to) === keyOf(nameOf(object))),

@@ -12,7 +12,7 @@ export const isRoute = (object: KubeObject): boolean =>
   isVirtualService(object) ||
   (textAt(object, "apiVersion").startsWith(`${gatewayGroup}/`) && textAt(object, "kind").endsWith("Route"));
 
-/** Whoever writes an object chooses what it names, and a name becomes part of a request's path. */
+/** An object's author chooses the names in it, and a name becomes part of a request's path. */
 export const isName = (name: string): boolean => /^[a-z0-9](?:[a-z0-9.-]{0,251}[a-z0-9])?$/.test(name);
 
 function named(from: KubeObject, reference: Json | undefined, defaultKind: string): readonly Named[] {
@@ -32,7 +32,7 @@ export const steeredBy = (object: KubeObject): readonly Named[] => [
 
 export interface BackendRef extends Named {
   readonly port: Json | undefined;
-  /** Of Istio; "" for none. */
+  /** Istio's subset, or "" for none. */
   readonly subset: string;
 }
 
@@ -65,7 +65,7 @@ export function backendRefsOf(route: KubeObject): readonly BackendRef[] {
   return [...ofGateway, ...ofIstio];
 }
 
-/** What suffers when it fails, besides what it owns. */
+/** Returns the objects that its failure affects, other than those that it owns. */
 export function servedBy(object: KubeObject): readonly Named[] {
   if (isRoute(object)) return backendRefsOf(object).map(({ kind, namespace, name }) => ({ kind, namespace, name }));
   const secret = (name: string) => named(object, { name }, "Secret");
@@ -87,7 +87,10 @@ const defaultKinds: Readonly<Record<string, string>> = {
 const downward = ["scaleTargetRef", "targetRef", "targetRefs", "workloadRef", "backendRefs"];
 const maxDepth = 4;
 
-/** What its spec refers to by `…Ref`, `…Refs` or `dependsOn`: a Gateway, an issuer, a store, a source. */
+/**
+ * Returns the objects that its spec refers to by `…Ref`, `…Refs` or `dependsOn`, such as a Gateway, an issuer, a store
+ * or a source.
+ */
 export function reliedOnBy(object: KubeObject): readonly Named[] {
   const walk = (value: Json, depth: number): readonly Named[] => {
     if (Array.isArray(value)) return value.flatMap((one) => walk(one, depth));
@@ -102,7 +105,7 @@ export function reliedOnBy(object: KubeObject): readonly Named[] {
   return walk(mapAt(object, "spec"), 1);
 }
 
-/** The Flux objects and the Argo CD app that say they deploy it. The namespace of an app is "" if it is not told. */
+/** Returns the Flux objects and the Argo CD app that claim to deploy it. An app's namespace is "" if unknown. */
 export function appsOf(object: KubeObject): readonly Named[] {
   const label = (key: string): string => textAt(object, "metadata", "labels", key);
   const flux = (kind: string, group: string): Named => ({

@@ -1,4 +1,4 @@
-// Reads what fails from the status of any custom resource: conditions of either polarity, nested ones, and phases.
+// Reads failures from the status of any custom resource: conditions of either polarity, nested ones, and phases.
 import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { at, type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
@@ -11,7 +11,7 @@ export interface Failure {
   /** The operator's reason and message. */
   readonly said: string;
   readonly since: number | null;
-  /** The operator reports an error, and not that it is still at work. */
+  /** The operator reports an error, not work in progress. */
   readonly isError: boolean;
   /** It is about an earlier spec. */
   readonly isOutdated: boolean;
@@ -51,7 +51,7 @@ function conditionsIn(object: KubeObject): readonly { readonly condition: Json; 
   return [...listAt(object, "status", "conditions").map((condition) => ({ condition, where: "" })), ...nested];
 }
 
-/** It does not work on purpose: switched off or finished. */
+/** It is deliberately not running: switched off or finished. */
 const isInactive = (object: KubeObject): boolean =>
   ["suspend", "suspended", "paused"].some((field) => at(object, "spec", field) === true) ||
   textAt(object, "metadata", "deletionTimestamp") !== "" ||

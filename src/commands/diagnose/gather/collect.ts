@@ -74,7 +74,7 @@ async function subjectOf(
     isDeployment(ref) ? listReferringRollouts({ ...cluster, ...cluster.shared }, ref.namespace) : [],
   ]);
   if (isRefusal(object)) return object;
-  // Asked again so that the answer names what was not read.
+  // Ask again, so that the answer names what was not read.
   if (isRefusal(all) && !hasOwnPods(object)) await gathering.list({ kind: "Rollout", namespace: ref.namespace });
   const rollouts = isRefusal(all) ? [] : all.filter((one) => refersTo(one, ref));
   const worst = rollouts.find((one) => rolloutState(one.object).phase !== "Healthy") ?? rollouts[0];

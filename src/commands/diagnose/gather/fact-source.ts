@@ -8,7 +8,7 @@ export interface FactSource extends Pick<Cluster, "info" | "hide" | Reads> {
   lookOver(scope: OverviewScope): Promise<Outline | Refusal | null>;
 }
 
-/** An overview without its times, which differ from one question to the next. */
+/** An overview without its times, which differ between calls. */
 export interface Outline extends Pick<Overview, "live" | "isPartial" | "workloads" | "pasts"> {
   readonly pods: Pick<Overview["pods"], "total">;
   readonly troubled: readonly Pick<UnhealthyPod, "namespace" | "workload" | "name">[];

@@ -70,7 +70,7 @@ export class Gathering {
   readonly #logs: LogEnd[] = [];
   readonly #certificates = new Map<string, Certificate>();
   readonly helmReleases: HelmRelease[] = [];
-  /** What was not read on purpose, a sentence each. */
+  /** One sentence for each thing that was deliberately not read. */
   readonly leftOut: string[] = [];
   readonly #stopped = new Set<string>();
   readonly #listed = new Set<string>();
@@ -108,7 +108,7 @@ export class Gathering {
     return this.#byKey.get(keyOf(named));
   }
 
-  /** What was read until now, of one kind or of all. */
+  /** Returns the objects read so far, of one kind or of all. */
   all(kind?: string): readonly KubeObject[] {
     return [...this.#objects.values()].filter((object) => kind === undefined || object.kind === kind);
   }
@@ -120,7 +120,7 @@ export class Gathering {
     );
   }
 
-  /** Says in the answer where the gathering stopped to keep its cost bounded. */
+  /** Notes in the answer where the gathering stopped to limit its cost. */
   stop(sentence: string): void {
     this.#stopped.add(sentence);
   }
@@ -153,7 +153,7 @@ export class Gathering {
     return (await this.#inTime("the list of kinds", () => this.#cluster.kinds())) ?? [];
   }
 
-  /** Those that the person may get. */
+  /** Lists the namespaces that the person may get. */
   async namespaces(): Promise<readonly string[]> {
     return (await this.#inTime("", () => this.#cluster.namespaces())) ?? [];
   }
@@ -163,7 +163,7 @@ export class Gathering {
     return this.#list(kind, plural(kind), () => this.#served(kind), query);
   }
 
-  /** Lists a kind from discovery. `isGuess`: nothing points to the kind, so a missing right is told more briefly. */
+  /** Lists a kind from discovery. With `isGuess`, nothing points to the kind, so a missing right is reported more briefly. */
   listCustom(kind: Kind, query: Omit<GatherQuery, "kind">, isGuess = false): Promise<readonly KubeObject[]> {
     if (isGuess) this.#guessed.add(kind.resource);
     return this.#list(factKindOf(kind), kind.resource, async () => kind, query, kind.group);

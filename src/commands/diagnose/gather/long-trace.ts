@@ -1,4 +1,4 @@
-// Extends the end of a log upwards where it begins within a stack trace, whose exception stands above the frames.
+// Extends a log's tail upwards if it begins inside a stack trace, whose exception is printed above the frames.
 import { cause, noise } from "../../../core/text/log-patterns.ts";
 
 /** How many lines are read to find the start of a trace. */

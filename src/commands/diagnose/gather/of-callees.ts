@@ -1,4 +1,4 @@
-// Follows the way from callers to the Services that they name: the pods behind these, and the policies in between.
+// Gathers the Services that callers name, the pods behind them, and the network policies in between.
 import { at, listAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { isTrue } from "../../../kubernetes/health/conditions.ts";
@@ -24,7 +24,7 @@ export async function gatherCallees(gathering: Gathering, target: Named | null, 
     const all = Map.groupBy(gathering.all("Pod").filter(isWanted), groupOf);
     const callers = [...all].filter(([key]) => !followed.has(key)).flatMap(([, pods]) => pods.slice(0, 1));
     for (const key of all.keys()) followed.add(key);
-    // Of a node, and beyond the first step, only what fails is followed.
+    // For a node, and beyond the first step, only failing callers are followed.
     const asked = depth > 0 || target?.kind === "Node" ? callers.filter((pod) => !isTrue(pod, "Ready")) : callers;
     await gatherSettings(gathering, asked, now);
     await follow(gathering, asked, now);
@@ -57,7 +57,7 @@ async function follow(gathering: Gathering, callers: readonly KubeObject[], now:
     log: (pod, container) => logs.get(`${keyOf(nameOf(pod))} ${container}`) ?? "",
   };
   const outside = callers.flatMap((pod) => addressesOf(sources, pod).map((address) => ({ pod, address })));
-  // Only a namespace of that name tells `db.data` from `example.com`.
+  // Only the existence of a namespace of that name distinguishes `db.data` from `example.com`.
   const isUnclear = ({ address, pod }: (typeof outside)[number]): boolean =>
     !address.isQualified && address.service.namespace !== nameOf(pod).namespace;
   const namespaces = outside.some(isUnclear) ? await gathering.namespaces() : [];
@@ -131,7 +131,7 @@ async function gatherPeers(gathering: Gathering, target: Named | null, now: numb
   ]);
   const isByNamespace = [...inward, ...outward].some((one) => JSON.stringify(one.spec).includes('"namespaceSelector"'));
   const namespace = target?.namespace ?? "";
-  // Those who call the target are not known yet.
+  // The target's callers are not known yet.
   const kinds =
     namespace !== "" && inward.some((one) => isNew(one, now)) ? (["Pod", "ReplicaSet", "Deployment"] as const) : [];
   await Promise.all([

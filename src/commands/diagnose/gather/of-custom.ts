@@ -76,7 +76,7 @@ function isReached(gathering: Gathering, target: Named | null): boolean {
   return gathering.all("Service").some((service) => labels.some((one) => selects(service, one)));
 }
 
-/** Failing pods have a cause of their own. Pods that are not there at all may be an operator's doing. */
+/** Failing pods have their own cause. Missing pods may be an operator's doing. */
 function isOffOrShort(object: KubeObject | undefined): boolean {
   if (object === undefined || !["Deployment", "StatefulSet"].includes(nameOf(object).kind)) return false;
   const { desired, updated } = workloadState(object);
@@ -88,7 +88,7 @@ async function readWarned(gathering: Gathering, kinds: readonly Kind[]): Promise
     const field = (name: string) => textAt(event, "involvedObject", name);
     const one = { kind: field("kind"), namespace: field("namespace"), name: field("name") };
     const served = kinds.find(({ kind, group }) => kind === one.kind && field("apiVersion").startsWith(`${group}/`));
-    // Whoever writes an event chooses what it names.
+    // An event's author chooses the object that it names.
     const isHere = one.namespace === nameOf(event).namespace && isName(one.name);
     return isHere && served !== undefined ? [{ ...one, served }] : [];
   });
@@ -123,7 +123,7 @@ async function readApps(gathering: Gathering, kinds: readonly Kind[]): Promise<v
   );
 }
 
-/** A route says nothing of a Gateway that fails, or that does not exist. */
+/** A route's status does not show that its Gateway fails or does not exist. */
 async function readReliedOn(gathering: Gathering, kinds: readonly Kind[]): Promise<void> {
   const asking = gathering.all().filter((one) => reportsOwnState(one) && (isRoute(one) || failuresOf(one).length > 0));
   const named = asking.flatMap((object) =>

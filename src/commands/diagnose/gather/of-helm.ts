@@ -53,5 +53,5 @@ async function helmRelease(gathering: Gathering, namespace: string, name: string
 type Row = KubeTable["rows"][number];
 const revisionOf = ({ name }: Row): number => Number(/\.v(\d+)$/.exec(name)?.[1] ?? 0);
 
-/** By its age in the last column, such as 12m or 3d4h: Helm waits for some minutes while it works. */
+/** Uses the age in the last column, such as 12m or 3d4h, because Helm waits for a few minutes while it works. */
 const isOld = ({ cells }: Row): boolean => /[hdy]|[1-9]\dm/.test(cells.at(-1) ?? "");

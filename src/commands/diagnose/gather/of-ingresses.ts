@@ -58,7 +58,7 @@ function namesIn(ingress: KubeObject): readonly (Named & { readonly kind: FactKi
   ].filter(({ name }) => name !== "");
 }
 
-/** Whether a failing ExternalSecret has left no Secret, or an old one, decides what it harms. */
+/** The harm of a failing ExternalSecret depends on whether it left an old Secret or none. */
 async function gatherDeliveredSecrets(gathering: Gathering): Promise<void> {
   const failing = gathering.all("ExternalSecret").filter((one) => failuresOf(one).length > 0);
   const secrets = failing.flatMap(servedBy).filter(({ kind }) => kind === "Secret");

@@ -18,7 +18,7 @@ const around = [
 /** A restart by the kubelet is a normal event, and says why. */
 const events = ["type=Warning", "reason=Killing"];
 
-/** Of the whole cluster if `namespace` is null. */
+/** Covers the whole cluster if `namespace` is null. */
 export async function gatherSurroundings(gathering: Gathering, namespace: string | null): Promise<void> {
   await Promise.all([
     ...around.map((kind) => gathering.list({ kind, namespace })),

@@ -1,5 +1,6 @@
-// Gathers the facts about a namespace or a cluster: all of it by one list for each kind, or, of a large cluster, what
-// the watch caches call unhealthy. Either way the number of requests does not grow with the number of healthy pods.
+// Gathers the facts about a namespace or a cluster with one list per kind.
+// For a large cluster it reads only what the watch caches report as unhealthy. Either way, the number of requests does
+// not grow with the number of healthy pods.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { dayMs } from "../../../core/time/duration.ts";

@@ -12,7 +12,7 @@ import { nextStepParts } from "./render.ts";
 
 const maxEvidence = 3;
 
-/** Alerts and metrics are left out: no change in the cluster would tell a watch that they are over. */
+/** Alerts and metrics are left out, because no change in the cluster would tell a watch that they are over. */
 export function problemsForWatches({ causes }: Diagnosis, cluster: string): readonly DiagnosedProblem[] {
   const placed = ({ kind, namespace, name }: Named) => ({ cluster, kind, namespace, name });
   return causes
@@ -43,7 +43,7 @@ export function problemsForWatches({ causes }: Diagnosis, cluster: string): read
     }));
 }
 
-/** One fault shows as both of a pair in turn. */
+/** One fault can alternate between the two symptoms of a pair. */
 const sameAs: Readonly<Partial<Record<SymptomKind, SymptomKind>>> = { restarts: "crash-loop", flapping: "not-ready" };
 
 function symptomsIn(cause: RootCause): DiagnosedProblem["symptoms"] {

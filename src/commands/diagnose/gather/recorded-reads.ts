@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isRefusal } from "../../../core/refusal.ts";
 import { type FactSource, outlineOf } from "./fact-source.ts";
 
-/** Makes a recorded read as another person, and says whether the answer is the same. */
+/** Repeats a recorded read as another person, and returns whether the answer is the same. */
 type Repeat = (other: FactSource) => Promise<boolean>;
 
 export interface RecordedReads {
@@ -19,7 +19,7 @@ export function recordReads(cluster: FactSource): RecordedReads {
   const record = async <T>(ask: (of: FactSource) => Promise<T>, used = (answer: T): unknown => answer): Promise<T> => {
     const round = answeredRounds;
     let known: { readonly answer: unknown } | null = null;
-    // The words of a denial name the person. A diagnosis uses only that it was denied.
+    // A denial's text names the person. A diagnosis uses only the fact that it was denied.
     const compared = (one: T): unknown => (isRefusal(one) && one.code === "cluster-forbids" ? one.code : used(one));
     rounds[round] ??= [];
     rounds[round].push(async (other) => known !== null && isDeepStrictEqual(known.answer, compared(await ask(other))));
@@ -31,7 +31,7 @@ export function recordReads(cluster: FactSource): RecordedReads {
   return {
     source: {
       info: cluster.info,
-      // What it hides, it has learned from the Secrets among the answers.
+      // It learned the values to hide from the Secrets among the answers.
       hide: cluster.hide,
       kinds: () => record((of) => of.kinds()),
       kindOfManifest: (apiVersion, kind) => record((of) => of.kindOfManifest(apiVersion, kind)),

@@ -95,7 +95,7 @@ function isNamed(diagnosis: Diagnosis, { on, says }: Ranked): boolean {
 
 function well(diagnosis: Diagnosis, told: RenderOptions, what: string): Message {
   const { rollout, risks, target, state } = diagnosis;
-  // Somebody who asks why it is down must not read that it looks well.
+  // A person who asks why it is down must not be told that it looks well.
   const isOff = risks.some(
     ({ cause, object }) => cause === "scaled-to-zero" && target !== null && keyOf(object) === keyOf(target),
   );
@@ -168,7 +168,7 @@ function others(diagnosis: Diagnosis, { isWhole, cluster }: RenderOptions): read
       { kind: "small", text: [`Worth a look: ${risk.says}.`] },
       ...nextStepParts(risk, cluster),
     ]),
-    // Without a cause, what was not read may hold it.
+    // If no cause was found, it may be in what was not read.
     ...folded(
       "What was not read",
       unread.map((one) => ({ kind: "small", text: [one] })),

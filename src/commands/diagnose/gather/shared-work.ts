@@ -1,4 +1,4 @@
-// Shares the work of a diagnosis for a second among people who ask the same, and get the same answers from the cluster.
+// Shares a diagnosis for one second among people who ask the same question and get the same answers from the cluster.
 // It can't be shared by groups or RBAC rules, because a rule of the policy can name one person or one pod.
 import { isDeepStrictEqual } from "node:util";
 import { memoizeWeak } from "../../../core/async/memoize.ts";
@@ -33,7 +33,7 @@ interface Started {
 
 const startedIn = memoizeWeak((_: ClusterInfo) => new Map<string, Started>());
 
-/** Everybody makes every read, with their own rights and under the policy. Only what follows from the answers is shared. */
+/** Each person makes every read, with their own rights and under the policy. Only the work derived from the answers is shared. */
 export async function gatherShared(cluster: FactSource, clock: Clock, target: Target): Promise<Gathered | Refusal> {
   const [started, key, now] = [startedIn(cluster.info), JSON.stringify(target), clock.now()];
   const earlier = started.get(key);
@@ -60,7 +60,7 @@ async function factsIfSame(earlier: Started, cluster: FactSource, clock: Clock):
 
 const judgedFrom = memoizeWeak((_: Gathered): { told: CollectedSignals; diagnosis: Diagnosis }[] => []);
 
-/** Judges once for the same facts and equal signals. Each person asks the outside systems. */
+/** Diagnoses once for the same facts and signals. Each person still queries the outside systems. */
 export function judge(facts: Gathered, { signals, unread }: CollectedSignals): Diagnosis {
   // Plots differ by the moment of the question, and are no evidence.
   const told = { signals: signals.map(({ picture: _, ...signal }) => signal), unread };

@@ -39,7 +39,7 @@ export function checksOf({ state, causes }: Diagnosis, cluster: string): readonl
 export const checksTitle = ({ causes }: Diagnosis): string =>
   causes.length > 1 ? "To tell them apart:" : "To confirm it:";
 
-/** What the cause itself offers to read comes first. */
+/** The cause's own suggested reads come first. */
 function candidateChecks({ cause, next, on: named }: Ranked, cluster: string): readonly Omit<Check, "number">[] {
   const look = (verb: string, { name }: Named, command: string) => {
     const question = questions[verb]?.(name || cluster);

@@ -9,7 +9,10 @@ import type { Target } from "../../../core/verbs/params.ts";
 
 type IsDenied = (target: Target) => Promise<boolean>;
 
-/** Returns the same clusters, but without any log if a rule denies them for a part of the target, and without each pod's that one denies. */
+/**
+ * Returns the same clusters without denied logs. All logs are withheld if a rule denies a part of the target, and
+ * otherwise those of each denied pod.
+ */
 export async function withoutDeniedLogs(
   { clusters, policy }: Pick<Ports, "clusters" | "policy">,
   target: Target,
@@ -18,7 +21,7 @@ export async function withoutDeniedLogs(
   const isDenied: IsDenied = async (place) => {
     const question = await policy.simulate({ verb: "logs", target: place, args: {}, gains: null }, person);
     const decision = isRefusal(question) ? question : await policy.decide(question);
-    // Having no rule for `logs` is no denial: the rule that allowed `diagnose` accepts what it shows.
+    // A missing rule for `logs` is not a denial, because the rule that allowed `diagnose` covers what it shows.
     return isRefusal(decision) || (decision.kind === "deny" && decision.code !== "no-rule");
   };
   const areAllDenied = await isDenied(target);

@@ -26,13 +26,13 @@ export interface Sources {
 }
 
 const label = "[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])?";
-/** A host with what stands before and after it. */
+/** Matches a host with the text before and after it. */
 const hostPattern = new RegExp(
   `(://|@|lookup |ENOTFOUND |EAI_AGAIN |-h |-z |--host[= ]|host=)?(?<![\\w.$-])(${label}(?:\\.${label}){0,6})\\.?(?![\\w-])(?::(\\d{2,5})(?![\\w.:@-]))?`,
   "g",
 );
 const hostSetting = /(?:host|hostname|addr|address|server|service|endpoint|url|uri|upstream|backend|broker)s?$/i;
-/** These say what is not called, or how others reach the pod itself. */
+/** These settings name hosts that are not called, or how others reach the pod itself. */
 const otherSetting = /no_?proxy|listen|bind|advertise|allow|origin|cors|public|external|^otel_service|^dd_service/i;
 const maxTextLength = 20_000;
 
@@ -89,7 +89,7 @@ function ofContainer(container: Json, namespace: string): readonly Address[] {
   ];
 }
 
-/** Those of its spec first. */
+/** Addresses from the pod's spec come first. */
 export function addressesOf(sources: Sources, pod: KubeObject): readonly Address[] {
   const { namespace } = nameOf(pod);
   const containers = listContainers(pod.spec, "init-first");
@@ -112,7 +112,7 @@ export const logSource = "Its log";
 const failedCall =
   /refused|timed? ?out|deadline exceeded|unreachable|no route to host|no such host|reset by peer|ECONN|ENOTFOUND|EAI_AGAIN|NXDOMAIN|UnknownHost|not known|resol(?:ve|ution)|(?:not|n't|unable to|failed to) (?:connect|reach|translate)|unavailable|waiting for|bad address|no response|\b50[234]\b/i;
 
-/** The last lines of its logs that tell of a call that failed. */
+/** Returns the last log lines about failed calls. */
 export const failedCallsOf = (sources: Sources, pod: KubeObject): readonly string[] =>
   listContainers(pod.spec, "init-first").flatMap((one) =>
     sources

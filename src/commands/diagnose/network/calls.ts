@@ -71,7 +71,7 @@ function callsOfPod(world: World, pod: KubeObject, pods: readonly KubeObject[]):
     };
   });
   const isFailing = isFailingCaller(world, pod);
-  // A program that ends says why. If that is no failed call, the callee is not to blame.
+  // A program that exits logs why. If that is not a failed call, the callee is not to blame.
   const hasOtherReason =
     failed.length === 0 &&
     containersOf(pod).some(({ name, end }) => end !== null && end.exitCode < 128 && world.log(pod, name).trim() !== "");

@@ -1,4 +1,5 @@
-// Evaluates NetworkPolicies. They are additive: what one allows is allowed. What can't be told counts as allowed.
+// Evaluates NetworkPolicies.
+// They are additive, so one that allows a connection is enough. Anything undecidable counts as allowed.
 import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type KubeObject, labelsOf } from "../../../core/kube/kube.ts";
 import { dayMs } from "../../../core/time/duration.ts";
@@ -103,7 +104,7 @@ export const changedIn = (policy: KubeObject): number =>
 /** While nothing fails, an older policy is assumed to allow what is needed, perhaps through the network plugin's own kinds of rules. */
 export const isNew = (policy: KubeObject, now: number): boolean => now - changedIn(policy) <= dayMs;
 
-/** The one to fix: a policy with rules rather than the default that denies all, and of these the newest. */
+/** Returns the policy to fix. It prefers one with rules to a default deny, and then the newest. */
 export function likeliest(policies: readonly KubeObject[], direction: Direction): KubeObject | undefined {
   const hasRules = (policy: KubeObject) => Number(listAt(policy, "spec", direction.toLowerCase()).length > 0);
   return policies.toSorted((a, b) => hasRules(b) - hasRules(a) || changedIn(b) - changedIn(a))[0];

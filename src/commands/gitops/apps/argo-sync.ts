@@ -112,7 +112,7 @@ function alreadySyncing({ object, ref }: App): Refusal {
   );
 }
 
-/** Argo CD compares only with the revision that the source names, so nothing is known of what another one changes. */
+/** Argo CD compares only with the revision that the source names, so the effect of another revision is unknown. */
 function stateLines(app: App, isOther: boolean): readonly string[] {
   const [last, differing] = [syncedRevisions(app.object).at(-1), outOfSyncLines(app)];
   const synced = last === undefined ? [] : [`Its last full sync was to ${safeLine(shortRevision(last))}.`];

@@ -1,4 +1,4 @@
-// Reads what `apps` and `owner` both show of one app.
+// Reads the details of one app that `apps` and `owner` both show.
 
 import type { Person } from "../../../core/person.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";

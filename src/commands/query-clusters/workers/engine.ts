@@ -17,7 +17,7 @@ export function runsOn({ cluster, engine: { workers } }: EngineServer, object: L
   return isThere && workers.name === object.name && workers.resource === resourceName(object);
 }
 
-/** The engine is asked only for those who may use `queries` there. */
+/** The engine is queried only for people who may use `queries` there. */
 export async function loadFor(policy: PolicyView, server: EngineServer, person: Person): Promise<LoadOrReason> {
   const { name: instance, cluster, engine } = server;
   const question = await policy.simulate(

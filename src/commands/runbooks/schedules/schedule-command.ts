@@ -34,7 +34,7 @@ export function formatScheduleCommand({ command, when, before, ends, missed, exc
  */
 export function withScheduledSuggestions(refusal: Refusal, wanted: ScheduleArgs): Refusal {
   const [verb = ""] = wanted.command.toLowerCase().split(" ");
-  // Where the verb is misspelled, each guess stands for it.
+  // If the verb is misspelled, each guess replaces it.
   const isGuess = (command: string): boolean => refusal.code === "no-such-verb" && !/^help\b/.test(command);
   const isSame = (command: string): boolean =>
     isGuess(command) || command.startsWith(`${verb === "resize" ? "scale" : verb} `);

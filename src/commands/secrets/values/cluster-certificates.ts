@@ -52,7 +52,7 @@ export async function readCertificates(here: ListingContext): Promise<Survey<Clu
   };
 }
 
-/** Clients get what the Secret holds, whatever the Certificate says. */
+/** Uses the Secret's certificate, because clients get that one whatever the Certificate says. */
 export const endOf = ({ content, managed }: ClusterCertificate): number | null =>
   numberAt(content, 0, "chainEndsAt") || numberAt(content, 0, "notAfter") || statusTime(managed, "notAfter");
 

@@ -72,7 +72,7 @@ export function rotationOf(secret: ObjectRef, around: readonly Live[]): Rotation
   };
 }
 
-/** What its `workloadRef` names. */
+/** Returns the workload that its `workloadRef` names. */
 function holderOf({ object }: Live, around: readonly Live[]): Live | undefined {
   const named = at(object, "spec", "workloadRef");
   return around.find(({ ref }) => ref.kind.kind === textAt(named, "kind") && ref.name === textAt(named, "name"));

@@ -18,7 +18,7 @@ export function usesSecret(podSpec: Json | undefined, name: string): boolean {
   ].includes(name);
 }
 
-/** In ms: the last write of a manager that owns values. null where the Secret keeps no such record. */
+/** Returns the last write of a manager that owns values, in ms. null if the Secret has no such record. */
 export function writtenAt(secret: KubeObject): number | null {
   const times = listAt(secret, "metadata", "managedFields")
     .filter((one) => ["f:data", "f:stringData"].some((key) => at(one, "fieldsV1", key) !== undefined))
@@ -28,7 +28,7 @@ export function writtenAt(secret: KubeObject): number | null {
 
 export type SecretUse = "new" | "old" | "stopping";
 
-/** null: it does not use the Secret, or has ended. Without a time of writing, no pod is known to be new. */
+/** Returns null if the pod does not use the Secret, or has ended. Without a write time, no pod is known to have the new value. */
 export function useBy(pod: KubeObject, name: string, written: number | null): SecretUse | null {
   if (!usesSecret(pod.spec, name) || ["Succeeded", "Failed"].includes(textAt(pod, "status", "phase"))) return null;
   // Both times are the API server's, so a node's clock does not matter.

@@ -10,7 +10,7 @@ function requested({ driver, executor }: RunSize, count: number): Requested {
   };
 }
 
-/** `0.30 EUR`. Under dynamic allocation a range: nothing records how long each executor lived. */
+/** `0.30 EUR`. With dynamic allocation it is a range, because nothing records how long each executor lived. */
 export function costOf(size: RunSize, prices: Prices, hours = 1): string {
   const { min, max } = size.executors;
   const at = (count: number) => formatMoney(costPerHour(requested(size, count), prices) * hours, prices);

@@ -5,7 +5,7 @@ import type { Listed } from "../../../kubernetes/live/list.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { selectorText } from "../../../kubernetes/selector.ts";
 
-/** Istio's default. A policy there holds for the whole mesh. */
+/** Istio's default. A policy in this namespace applies to the whole mesh. */
 export const rootNamespace = "istio-system";
 
 const modeOf = (mtls: Json | undefined): string => textAt(mtls, "mode").replace("UNSET", "");

@@ -43,7 +43,7 @@ export function canIExtraArgs(verb: string, given: Given): Pick<SimulatedCommand
   return isRefusal(person) ? person : { args, gains: person === "me" ? null : person };
 }
 
-/** `grant @somebody ROLE` and `delegate @somebody` name no place: their first word is no target. */
+/** `grant @somebody ROLE` and `delegate @somebody` name no place, so their first word is not a target. */
 export function isPersonFirst(verb: string | undefined, first: string | undefined): boolean {
   const name = verb?.toLowerCase() ?? "";
   return paramNamesByVerb[name]?.person !== undefined && first !== undefined && !isRefusal(readPerson(first));

@@ -9,7 +9,7 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import type { Grants } from "./port.ts";
 
-/** More grants than anybody holds at once. */
+/** This is more grants than anybody holds at once. */
 const maxGrants = 200;
 
 export interface OverlappingGrants {

@@ -24,7 +24,7 @@ export function granteeOf(people: People, typed: string, commandContext: Command
   return people.person(typed === "me" ? commandContext.person.account.userId : typed);
 }
 
-/** Fails closed: a binding for somebody whose name in the cluster is a guess could be somebody else's. */
+/** Fails closed, because a binding for a guessed name could give access to somebody else. */
 export function granteeClusterNames(
   grants: Grants,
   person: Person,

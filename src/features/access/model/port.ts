@@ -11,11 +11,11 @@ import type { Refusal } from "../../../core/refusal.ts";
 
 export interface Grants {
   readonly catalogue: AccessConfig;
-  /** Systems beside Kubernetes. */
+  /** The access targets other than Kubernetes. */
   readonly targets: AccessTargets;
   get(id: RequestId): Promise<Grant | null>;
   list(filter: GrantFilter): Promise<readonly Grant[]>;
-  /** What the person is called in the cluster; null while they have not signed in. */
+  /** Returns the person's names in the cluster, or null if they have not signed in. */
   clusterNamesOf(person: Person, cluster: string): ClusterNames | null;
   /**
    * Ends the grant at once. It is `ended` only if it was read back as gone. Otherwise it is `ending`, the removal

@@ -11,7 +11,7 @@ interface Listed {
   readonly failed: readonly Error[];
 }
 
-/** The cluster as the reaper needs it. Every method throws what went wrong, in a sentence without secrets. */
+/** The cluster operations that the reaper needs. Each method throws an error whose message holds no secrets. */
 interface GrantCluster {
   list(): Promise<Listed>;
   /**
@@ -25,7 +25,7 @@ export interface ReaperSettings {
   readonly cluster: GrantCluster;
   readonly clock: Clock;
   readonly log: Log;
-  /** From the end of one pass to the beginning of the next. */
+  /** The pause between two passes. */
   readonly everyMs: number;
   readonly longestMs: number;
 }
@@ -62,7 +62,7 @@ async function removedOne(
     log.info("access ended", { grant, resource, namespace, name, because });
     return true;
   } catch (error) {
-    // The others still go: one object that cannot be removed must not keep the rest alive.
+    // Continue with the others, so that one object that can't be removed does not keep the rest alive.
     log.error("access could not be ended", { grant, resource, namespace, name, error: asError(error) });
     return false;
   }
@@ -74,7 +74,7 @@ export interface Reaper {
   stop(): Promise<void>;
 }
 
-/** Begins at once: what is overdue ends with the first pass. */
+/** Starts at once, so that the first pass removes overdue grants. */
 export function startReaper(settings: ReaperSettings): Reaper {
   const { clock, log, everyMs } = settings;
   const stopping = new AbortController();

@@ -6,11 +6,11 @@ export interface GrantObject {
   readonly namespace: string | null;
   readonly name: string;
   readonly uid: string;
-  /** Id of the request that it was granted by. */
+  /** The id of the request that granted it. */
   readonly grant: string;
   /** `metadata.creationTimestamp`, set by the API server, in ms; null when it cannot be read. */
   readonly createdAt: number | null;
-  /** The annotation as it stands; "" when there is none. */
+  /** The raw annotation, or "" if there is none. */
   readonly expiresAfter: string;
 }
 
@@ -18,7 +18,7 @@ export type Verdict =
   | { readonly kind: "lives"; readonly until: number }
   | { readonly kind: "over"; readonly because: string };
 
-/** Whole seconds; nothing else, so that no two programs read it differently. */
+/** Only whole seconds are accepted, so that all programs read the value alike. */
 const secondsPattern = /^([1-9]\d{0,9})s$/;
 
 /**

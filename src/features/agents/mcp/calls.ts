@@ -71,7 +71,7 @@ async function counted<T>({ agentService, call }: ToolContext, tool: string, ans
   return (await agentService.admit(call, scopeOfTool(tool) ?? call.bearer.scopes[0] ?? "read")) ?? answer;
 }
 
-/** It names arguments and never repeats a value: that may be a credential. */
+/** Names the arguments but never repeats a value, which may be a credential. */
 function wrongArguments(tool: string, { issues }: z.ZodError): Refusal {
   const hint = `The input schema of ${tool} lists its arguments. Leave out those that you don't need.`;
   const unknown = issues.flatMap((issue) => (issue.code === "unrecognized_keys" ? issue.keys : []));

@@ -12,7 +12,7 @@ import type { Protocol, ProtocolSettings } from "./protocol.ts";
 import { scopeOf } from "./scopes.ts";
 
 export interface EndpointSettings extends ProtocolSettings {
-  /** `identity.baseUrl` while agents are let in, else null. Asked at each request. */
+  /** `identity.baseUrl` while agents have access, and otherwise null. Read at each request. */
   readonly baseUrl: () => string | null;
   readonly maxBodyBytes: number;
   readonly bearerOf: (headers: WebRequest["headers"], query: URLSearchParams) => Promise<Bearer | WebResponse>;
@@ -33,7 +33,7 @@ const inProcess = "http://localhost/mcp";
 
 interface EndpointState extends EndpointSettings {
   readonly protocol: () => Promise<Protocol>;
-  /** One budget for the calls of all people. */
+  /** All callers share one budget for request bodies. */
   readonly bodyOf: BodyBudget;
   readonly stopping: AbortSignal;
   /** Requests that are not answered yet, each with its person. */

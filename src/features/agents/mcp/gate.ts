@@ -6,7 +6,7 @@ import type { Bearer } from "../../../core/ports/agents.ts";
 
 type Headers = WebRequest["headers"];
 
-/** As JSON-RPC, since clients show its message. */
+/** Formatted as JSON-RPC, because clients show its message. */
 export function rejection(status: number, message: string, code = -32_000): WebResponse {
   const body = JSON.stringify({ jsonrpc: "2.0", id: null, error: { code, message } });
   return { status, headers: { "content-type": "application/json" }, body };
@@ -19,8 +19,9 @@ export const ownerOf = ({ subject, client }: Bearer): string =>
 const isLoopback = (name: string | undefined): boolean => ["localhost", "127.0.0.1", "[::1]"].includes(name ?? "");
 
 /**
- * Against DNS rebinding (specification, Streamable HTTP, "Security"). A page that does it has its own name in `Host` and in
- * `Origin`. A bare address is no such name, and proxies send it. A page can set `X-Forwarded-Host`, but never `Origin`.
+ * Prevents DNS rebinding (specification, Streamable HTTP, "Security"). An attacking page has its own name in `Host` and
+ * `Origin`. A bare IP address is not such a name, and proxies send it. A page can set `X-Forwarded-Host`, but never
+ * `Origin`.
  */
 export function foreignRefusal(headers: Headers, baseUrl: string): WebResponse | null {
   const own = new URL(baseUrl);
@@ -50,8 +51,8 @@ export function selfReportedName(headers: Headers, body: Json): string | null {
 }
 
 /**
- * A client of 2025 says its name once, in `initialize`, and sends the session's id with every later request. So the id carries the
- * name, to any replica. It gives no right, and nothing is stored under it.
+ * A 2025 client reports its name once, in `initialize`, and sends the session id with every later request. The id
+ * therefore carries the name to any replica. It gives no right, and nothing is stored under it.
  */
 export function sessionHeaders(body: Json, newId: () => string): Readonly<Record<string, string>> {
   if (textAt(body, "method") !== "initialize") return {};

@@ -7,7 +7,7 @@ import { maxAnswerPages, type PagePosition } from "./pages.ts";
 
 export const pageCacheTtlMs = 600_000;
 const maxCacheBytes = 32_000_000;
-/** So that one agent's loop does not push out the pages of others. */
+/** This keeps one agent's loop from evicting the pages of others. */
 const maxBytesPerOwner = 8_000_000;
 
 /** The owner of an answer, and the call that produced it. */
@@ -57,7 +57,7 @@ export function makePageCache({ clock, newId }: { readonly clock: Clock; readonl
       if (first === undefined) throw new Error("an answer has at least one page");
       if (results.length === 1) return first;
       const json = JSON.stringify(results);
-      // A copy: a slice of a text would keep the whole text alive, and that is not counted.
+      // Copy the text, because a slice would keep the whole text in memory without being counted.
       const copied: readonly CallToolResult[] = JSON.parse(json);
       kept.set(id, { ...asked, results: copied, bytes: 2 * json.length, until: clock.now() + pageCacheTtlMs });
       dropOldest(maxBytesPerOwner, ({ owner }) => owner === asked.owner);

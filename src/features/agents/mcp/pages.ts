@@ -7,10 +7,10 @@ import { continued } from "./data.ts";
  */
 export const pageBytes = 14_000;
 
-/** Nobody reads more: 2.8 MB. */
+/** That is 2.8 MB, more than any agent reads. */
 export const maxAnswerPages = 200;
 
-/** In order; each page has at most `bytes`, or a single item. */
+/** Keeps the order. Each page has at most `bytes`, or a single item. */
 export function packed<T>(items: readonly T[], bytes: number, sizeOf: (item: T) => number): readonly (readonly T[])[] {
   let page: T[] = [];
   const pages = [page];
@@ -43,7 +43,7 @@ export function pieces(text: string, bytes: number): readonly string[] {
   return cut;
 }
 
-/** Room for our own sentences around the block. */
+/** Room for the bot's own sentences around the block. */
 const ownBytes = 800;
 
 export function pagesOfLines(lines: readonly string[]): readonly (readonly string[])[] {
@@ -55,14 +55,14 @@ export function pagesOfLines(lines: readonly string[]): readonly (readonly strin
 }
 
 export interface PagePosition {
-  /** From 1. */
+  /** Counted from 1. */
   readonly page: number;
   readonly pages: number;
   /** null on the last page that is kept. */
   readonly nextCursor: string | null;
 }
 
-/** Our sentence under a page; none under an answer of one page. */
+/** The bot's sentence under a page. An answer of one page has none. */
 export function pageNotice({ page, pages, nextCursor }: PagePosition, tool: string): readonly string[] {
   if (pages === 1) return [];
   const which = `Page ${page} of ${pages}.`;

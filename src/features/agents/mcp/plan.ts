@@ -43,7 +43,10 @@ export const planSchema = z.object({
 
 export type PlanPage = z.infer<typeof untrusted>;
 
-/** A page holds it twice, as text and as structure, with the title and our sentences: together they stay below `pageBytes`. */
+/**
+ * A page holds the entries twice, as text and as structure. With the title and the bot's sentences they stay below
+ * `pageBytes`.
+ */
 const entriesBytes = 3_000;
 
 /** Redacted before it is cut, since half a secret is not recognised. The card has all of it. */

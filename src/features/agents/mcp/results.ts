@@ -41,7 +41,7 @@ export function firstOfPlan(serving: ToolContext, plan: PlanView): CallToolResul
   );
 }
 
-/** A refusal repeats what a cluster or a webhook said, so it is data too. */
+/** A refusal can repeat a cluster's or a webhook's text, so it is marked as data too. */
 export function refusalText({ newId }: ToolContext, refusal: Refusal): string {
   const [first = [], ...others] = pagesOfLines(refusalLines(refusal));
   const lines = others.length === 0 ? first : [...first, ...dataLines("… (cut)")];

@@ -39,14 +39,15 @@ export function planTasks(serving: ToolContext): PlanTasks {
       const plan = await find(id);
       return plan === null ? undefined : detailed(serving, plan);
     },
-    // A plan never asks its client anything, so no answer is looked at.
+    // A plan never asks its client for input, so any answer is ignored.
     update: async (id) => (await find(id)) !== null,
     async cancel(id) {
       const withdrawn = await agentService.withdraw(call, id, null);
       if (!isRefusal(withdrawn)) return true;
       const plan = await find(id);
       if (plan === null) return false;
-      // The extension acknowledges a cancellation that comes too late. One that could still work must not be lost in silence.
+      // The extension acknowledges a cancellation that comes too late. One that could still succeed must not fail
+      // silently.
       if (["planned", "pending", "approved"].includes(plan.state)) throw asError(serving, withdrawn);
       return true;
     },
@@ -69,7 +70,7 @@ function taskOf({ newId }: ToolContext, plan: PlanView): Task {
     statusMessage: [...said, ...(pages.length > 1 ? ["The plan is longer: get_plan has all of it."] : [])].join("\n"),
     createdAt: moment(plan.createdAt),
     lastUpdatedAt: moment(plan.endedAt ?? plan.createdAt),
-    // As long as the request is stored.
+    // The task lives as long as the request is stored.
     ttlMs: null,
     pollIntervalMs,
   };

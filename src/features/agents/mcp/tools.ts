@@ -81,7 +81,7 @@ function valueInput(param: Param<unknown>): z.ZodType {
   return text(usage === "DURATION" ? `${summary}. Units: s, m, h, d` : summary, place === "rest" ? 4_000 : 1_000);
 }
 
-/** When to use it, beyond the verb's own line. */
+/** When to use the tool, in addition to the verb's summary. */
 const advice: Readonly<Record<string, string>> = {
   diagnose: "Start here: it weighs events, logs and recent changes, and suggests a fix.",
   get: "As kubectl get. Values of Secrets are never shown.",
@@ -93,7 +93,10 @@ const advice: Readonly<Record<string, string>> = {
 const commonChanges = ["rollback", "restart", "scale", "set image", "pause", "resume", "cordon", "drain", "delete"];
 
 const reading = { readOnlyHint: true, destructiveHint: false, idempotentHint: true, openWorldHint: true };
-/** Neither changes a cluster. The same proposal is the same plan while it waits; for good only with a key. */
+/**
+ * Neither tool changes a cluster. Repeating a proposal gives the same plan while it waits, and with an idempotency key
+ * also later.
+ */
 const proposing = { ...reading, readOnlyHint: false };
 
 export function listedTools(verbs: Verbs, reads: ReadonlyMap<string, ReadTool>): readonly Tool[] {

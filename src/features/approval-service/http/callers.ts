@@ -27,7 +27,7 @@ export function unknownCallerResponse(): WebResponse {
 
 export type Rate = (caller: Caller) => WebResponse | null;
 
-/** Counts by minutes, in this process. The limit is read at each call, since an accepted configuration may change it. */
+/** Counts calls per minute, in this process. The limit is read at each call, because an accepted configuration may change it. */
 export function callerRate(clock: Pick<Clock, "now">, what: string, limitOf: (caller: Caller) => number): Rate {
   const minutes = new Map<string, { readonly until: number; readonly count: number }>();
   return (caller) => {

@@ -44,7 +44,7 @@ export function claimsOf(request: Request, { input, identity = "" }: EffectChang
   };
 }
 
-/** Of a request that ended without an approval being signed. */
+/** The outcome of a request that ended without a signed approval. */
 export function outcomeOf(state: RequestState): Exclude<Outcome, "approved"> {
   if (state === "denied" || state === "expired") return state;
   return state === "cancelled" ? "withdrawn" : "failed";

@@ -10,7 +10,7 @@ import { redact } from "../../../core/secrets/secrets.ts";
 const secretKey =
   /(?:password|passwd|passphrase|apikey|privatekey|secretkey|secretaccesskey|clientsecret|(?:access|auth|api|refresh|session|bearer)token)$/;
 
-/** Kinds and places, never values. */
+/** Returns the kinds and places of credentials, never their values. */
 export function credentialsIn(value: Json, path = ""): readonly string[] {
   if (typeof value === "string") return kindsIn(value).map((kind) => `${kind} in ${path}`);
   if (Array.isArray(value)) return value.flatMap((one: Json, index) => credentialsIn(one, `${path}[${index}]`));
@@ -33,7 +33,7 @@ function holdsValue(value: Json): boolean {
   return typeof value === "number" || (typeof value === "string" && value !== "");
 }
 
-/** Also as the card writes it, where quotes and line ends are escapes. */
+/** Also checks the text as the card shows it, with quotes and line ends escaped. */
 function kindsIn(text: string): readonly string[] {
   const known = credentialKinds(text);
   if (known.length > 0) return known;

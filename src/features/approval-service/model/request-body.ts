@@ -23,7 +23,7 @@ export interface ApprovalBody {
   readonly authors: readonly string[];
   readonly risk: string;
   readonly parameters: JsonObject;
-  /** The caller's own, or else that of the parameters. */
+  /** The caller's own digest, or else the digest of the parameters. */
   readonly digest: string;
   readonly reason: string | null;
   readonly callback: string | null;

@@ -10,7 +10,7 @@ export interface Read {
   readonly value: Json;
 }
 
-/** Of valid JSON: a text with its colon if it is a key, a number, or a bracket. */
+/** Matches the tokens of valid JSON: a string (with its colon if it is a key), a number, or a bracket. */
 const tokens = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|(-?\d[\d.eE+-]*)|[{}[\]]/g;
 
 /** `what` is “The body” or a file's name. */
@@ -53,7 +53,7 @@ function isExact(written: string): boolean {
   return Number.isFinite(value) && digits(String(value)) === digits(written);
 }
 
-/** A value in a refusal. A long one may be a credential, of which a part would pass redaction. */
+/** Formats a value for a refusal. A long one may be a credential, and a part of it would escape redaction. */
 export function shown(text: string): string {
   return text.length > 100 ? `(${text.length} characters)` : visible(text);
 }

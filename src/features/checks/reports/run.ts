@@ -19,9 +19,9 @@ import { parse } from "../../../dispatch/parse/parse.ts";
 import { rememberIn } from "../remember.ts";
 import { reportJob, timesAround } from "./times.ts";
 
-/** A report that an outage delayed is still posted within this time. An older one is no longer news. */
+/** A report that an outage delayed is still posted within this time. An older one is dropped. */
 const lateMs = hourMs;
-/** The next one is a month away. */
+/** A monthly report may be later, because the next one is a month away. */
 const monthlyLateMs = 24 * lateMs;
 
 /**

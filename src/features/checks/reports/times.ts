@@ -8,8 +8,8 @@ import { reachedAt, zonedAt } from "../../../core/time/zone.ts";
 type Times = Pick<ReportConfig, "days" | "dayOfMonth" | "atMinute" | "timeZone">;
 
 /**
- * The newest time until now, and the first one after it. A local time that the clocks skip is the first that they show after it; of
- * one that they show twice, it is the first.
+ * Returns the latest time up to now, and the first one after it. A local time that daylight saving skips moves to the
+ * end of the gap. A repeated time means the first.
  */
 export function timesAround(
   { days, dayOfMonth, atMinute, timeZone }: Times,

@@ -70,7 +70,7 @@ async function list(deps: Deps, which: string, commandContext: CommandContext): 
     const some = (incident.followUps ?? [])
       .filter((one) => (isOfOne || one.doneAt === null) && (owner === null || one.owner.userId === owner))
       .map((followUp) => ({ incident, followUp }));
-    // The list of all asks Slack about no members, so it stays fast.
+    // Listing all follow-ups makes no membership call to Slack, so it stays fast.
     if (which === "open" ? !incident.isPrivate : await mayKnow(deps, incident, commandContext)) shown.push(...some);
     // Others must not learn whose they are.
     else if (owner === null || commandContext.isShared !== true) hidden.push(...some.map(followUpId));

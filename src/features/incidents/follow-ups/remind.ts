@@ -48,7 +48,7 @@ export const remindOwner: TaskHandler = async ({ deps }, before, job) => {
   return againAt === null ? undefined : { againAt };
 };
 
-/** The lead, else another of the incident's people, else a channel. A reminder holds only the ids of a private incident. */
+/** Returns the lead, else another of the incident's people, else a channel. For a private incident, a reminder holds only ids. */
 async function standbyOf({ people, channels }: Deps, incident: Incident): Promise<string> {
   const { roles, announcedIn } = incident;
   for (const userId of [...(roles.lead === undefined ? [] : [roles.lead.userId]), ...incident.people])

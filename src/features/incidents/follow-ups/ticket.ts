@@ -56,7 +56,8 @@ async function advance(work: Work): Promise<number> {
   if (sent !== null && sent.to !== to)
     return recordProblem(work, "Its ticket was sent to a tracker that is no longer configured.");
   if (followUp.ticket !== null) return watch(work, followUp.ticket);
-  // Also before the first call: a tracker that is down then fails on a read, which leaves no doubt. Its clock may differ.
+  // Search before the first call too. A tracker that is down then fails on a read, whose outcome is certain. Its clock
+  // may differ from the bot's.
   const found = await server.tracker.find(
     ticketDraft(work, deps.inForce().incidents).marker,
     (sent?.at ?? now) - hourMs,
@@ -121,7 +122,7 @@ async function watch(work: Work, ticket: Ticket): Promise<number> {
   return pollMs;
 }
 
-/** A rate limit holds for all follow-ups. The contract of outside systems fixes how a refusal words it. */
+/** A rate limit applies to all follow-ups. The contract of outside systems defines the refusal's wording. */
 function refused(work: Work, refusal: Refusal, sent = work.filing.sent): Promise<number> {
   const seconds = /try again in (\d+) s/.exec(refusal.message)?.[1];
   if (seconds !== undefined)

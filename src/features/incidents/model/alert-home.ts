@@ -39,7 +39,7 @@ export function takesAlert(home: AlertHome, alert: FiredAlert): boolean {
   return b.name === null && a.namespace === b.namespace && (isSameTitle || fitsTitle(home.title, alert));
 }
 
-/** Those grouped by the alert's name and the label `namespace` wherever they knew no workload. */
+/** Older versions grouped by the alert's name and the `namespace` label if they knew no workload. */
 function isOfOlderVersion({ alert: first, title, service }: AlertHome, alert: FiredAlert): boolean {
   if (!first || first.object !== undefined || title !== alert.name) return false;
   return service?.namespace === (alert.exporterNamespace ?? alert.namespace);

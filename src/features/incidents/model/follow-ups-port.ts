@@ -20,7 +20,7 @@ export type FollowUpAct =
 export interface FollowUpList {
   /** Open ones first, by due date. */
   readonly shown: readonly IncidentFollowUp[];
-  /** The ids of those whose incident is private. */
+  /** The ids of the follow-ups whose incident is private. */
   readonly hidden: readonly string[];
   readonly isCut: boolean;
 }

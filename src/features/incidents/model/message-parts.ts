@@ -30,7 +30,7 @@ export function incidentChannelSpan({ id, room }: Incident): Span {
 
 export const looksRecovered = ({ measured }: Incident): boolean => (measured?.recoveredAt ?? null) !== null;
 
-/** A title may quote an alert's figure, so it says when that is past. */
+/** A title may quote an alert's figure, so the headline says when that figure is out of date. */
 export function headline(incident: Incident): string {
   const { isDrill, severity, title, state } = incident;
   const standing = state !== "open" ? ` (${state})` : looksRecovered(incident) ? " (looks recovered)" : "";

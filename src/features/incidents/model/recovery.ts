@@ -1,12 +1,12 @@
 // Reads from an incident's plot whether its values came back to normal, and when.
 import type { Line, Picture } from "../../../core/messages/picture.ts";
 
-/** "unseen": the plot shows no trouble, so it can't show its end. */
+/** "unseen" means that the plot shows no problem, so it can't show a recovery. */
 export type Recovery = { readonly at: number } | "not-yet" | "unseen";
 
-/** Without a threshold, trouble is this many times further from the usual value than anything before it. */
+/** Without a threshold, a value is bad if it deviates this many times more from the baseline than any earlier value. */
 const timesNoise = 5;
-/** And it is over when no more than this part of it is left. */
+/** The problem is over when at most this fraction of the deviation is left. */
 const partLeft = 0.1;
 const minUsualValues = 3;
 
@@ -23,7 +23,7 @@ function recoveryOf({ points }: Line, startedAt: number, threshold: number | und
   const known = points.flatMap(([at, value]) => (value === null ? [] : [{ at, value }]));
   const during = known.filter(({ at }) => at >= startedAt);
   const before = known.filter(({ at }) => at < startedAt).map(({ value }) => value);
-  // An alert fires some minutes after the trouble began, so the earlier half says what is usual.
+  // An alert fires a few minutes after the problem began, so the earlier half is the baseline.
   const calm = before.slice(0, Math.ceil(before.length / 2)).toSorted((a, b) => a - b);
   const usual = calm[Math.floor(calm.length / 2)];
   if (usual === undefined || calm.length < minUsualValues) return "unseen";

@@ -28,12 +28,15 @@ export interface IncidentReports {
   /** Drafts a new version even if people have edited the report. Their versions stay. */
   draft(id: string | undefined, commandContext: CommandContext): Promise<ShownReport | Refusal>;
   save(id: string | undefined, markdown: string, commandContext: CommandContext): Promise<ShownReport | Refusal>;
-  /** The ongoing ones, and the newest that were declared since then. Private ones are among them: show only their ids. */
+  /**
+   * Lists the ongoing incidents, and the newest ones declared since then. It includes private ones, of which only the
+   * ids may be shown.
+   */
   list(since: number, limit: number): Promise<ListedIncidents>;
 }
 
 interface ListedIncidents extends Readonly<Record<"ongoing" | "declared", readonly Incident[]>> {
-  /** Present where incidents of that time were pruned, or the bot was not there yet. */
+  /** Set if incidents of that period were pruned, or the bot was not installed yet. */
   readonly kept?: KeptSince | undefined;
 }
 

@@ -13,7 +13,7 @@ export interface NewTimelineEntry
 export interface IncidentStep {
   readonly incident: Incident;
   readonly happened?: readonly NewTimelineEntry[];
-  /** Posted in its channel. */
+  /** The messages to post in the incident's channel. */
   readonly says?: readonly Message[];
 }
 

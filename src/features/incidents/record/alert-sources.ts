@@ -11,7 +11,7 @@ import type { Deps } from "../../../dispatch/deps.ts";
 export const warmUpMs = 5 * minuteMs;
 
 export interface AlertListing {
-  /** When the bot began to ask. */
+  /** When the bot began the query. */
   readonly askedAt: number;
   /** By fingerprint. Silenced and inhibited alerts fire too. */
   readonly firing: ReadonlyMap<string, SentAlert & Pick<KnownAlert, "listedBy">>;
@@ -42,7 +42,7 @@ export async function listAlerts(
   return { askedAt, firing: new Map(listed), startedAt, isComplete: answered.length === sources.length };
 }
 
-/** Only the Alertmanager that has listed an alert can say that it ended: the webhook may have other senders. */
+/** Only the Alertmanager that listed an alert can confirm its end, because the webhook may have other senders. */
 export function hasEnded(known: KnownAlert, { firing, startedAt, askedAt }: AlertListing): boolean {
   const [server = "", then] = known.listedBy.split(" ");
   const since = startedAt.get(server);

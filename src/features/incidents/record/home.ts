@@ -9,7 +9,7 @@ import { announcement } from "../model/summary.ts";
 
 const maxShown = 4;
 
-/** `mayRead`: a rule lets the person see incidents. */
+/** `mayRead` is true if a rule lets the person see incidents. */
 export async function incidentHomeParts(deps: Deps, mayRead: boolean): Promise<readonly Part[]> {
   const open = mayRead ? await ongoingIncidents(deps.store) : [];
   return [

@@ -13,7 +13,7 @@ import { addVersion, newestReport, newestVersion, withReport } from "./versions.
 const canvasOf = ({ report, room }: Incident) =>
   report?.canvas?.channelId === room.channelId ? report.canvas : undefined;
 
-/** Slack hands Markdown back in its own spelling. */
+/** Compares only letters, because Slack returns Markdown in its own spelling. */
 const lettersOf = (markdown: string): string => visible(markdown).replaceAll(/[^\p{L}\p{N}]/gu, "");
 
 /** The version that the bot wrote since it last read the canvas, also if it died right after writing. */

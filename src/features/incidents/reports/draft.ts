@@ -35,11 +35,11 @@ export async function currentReport(
   return { incident, report, warning };
 }
 
-/** False: another version was stored meanwhile. */
+/** Returns false if another version was stored meanwhile. */
 async function redraft(handling: CommandDeps, before: Incident, actor: Person | null): Promise<boolean> {
   const { deps } = handling;
   const { incident, report } = await stored(deps, before);
-  // After archiving, retention may take its requests: a new draft would know less.
+  // After archiving, retention may prune the incident's requests, so a new draft would have less information.
   const isSettled = report !== null && (report.source !== "draft" || incident.room.isArchived);
   if ((isSettled && actor === null) || checkVersionLimit(incident) !== null) return true;
   const facts = await reportFacts(deps, incident);

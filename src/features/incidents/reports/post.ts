@@ -58,7 +58,7 @@ export async function postReport(handling: CommandDeps, incident: Incident): Pro
   );
 }
 
-/** When to look again; null once Slack has the newest version with its files, or the wait is over. */
+/** Returns when to check again, or null once Slack has the newest version with its files, or the wait is over. */
 export async function postFinalReport(handling: CommandDeps, incident: Incident): Promise<number | null> {
   const { deps } = handling;
   const { id, endedAt, room } = incident;

@@ -44,7 +44,7 @@ export async function addVersion(deps: Deps, tx: Tx, added: Added): Promise<Inci
   const by = actor === null ? null : refOf(actor);
   const plots = added.plots ?? (await newestReport(tx, incident))?.plots ?? [];
   const text = `Version ${version} of the report was ${originText({ source, by })} (sha256:${hash("sha256", markdown)}).`;
-  // Not in the timeline: each draft would outdate itself.
+  // This is not added to the timeline, because each draft would then make itself outdated.
   const { at } = await recordHappening(deps, tx, { kind: "evidence", text }, { incident, actor });
   const summary = added.summary?.map((one) => ({ label: one.label, text: redact(one.text) }));
   const report = { incident: incident.id, version, at, source, by, markdown, plots };

@@ -15,7 +15,10 @@ export interface Behind {
   readonly moves: readonly string[];
 }
 
-/** By the pod templates alone. Left out: what is being rolled out, and what has a higher version number than before it. */
+/**
+ * Compares only the pod templates. Skips workloads that are being rolled out, and those with a higher version than in
+ * the previous environment.
+ */
 export function workloadsBehind(
   running: readonly Running[],
   order: PromotionConfig,

@@ -5,12 +5,12 @@ import type { PromotionConfig } from "../../../core/records/promotion.ts";
 /** One version of a container. */
 export interface Build {
   readonly image: string;
-  /** Of its workload. They stand in for the image's labels where no configured registry gives those. */
+  /** The workload's annotations. They replace the image's labels if no configured registry provides those. */
   readonly annotations: Readonly<Record<string, string>>;
 }
 
 export interface Promotions {
-  /** As it is approved. */
+  /** The approved order of environments. */
   readonly order: PromotionConfig;
   /** Whether a rule could let the person promote. */
   readonly mayPromote: () => boolean;

@@ -24,7 +24,7 @@ export const annotationOf = ({ object }: Dataset, key: string): string =>
 export const isQuarantined = ({ object }: Dataset): boolean =>
   at(object, "metadata", "annotations", quarantinedAnnotation) !== undefined;
 
-/** Short and on one line, so that an annotation can't pass for a row or a command. */
+/** Shortens the text to one line, so that an annotation can't pass for a row or a command. */
 export const quoted = (text: string): string =>
   `“${text.slice(0, 40).replace(/[\s`]+/g, " ")}${text.length > 40 ? "…" : ""}”`;
 

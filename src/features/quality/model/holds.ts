@@ -15,7 +15,7 @@ import { annotationOf, shortName } from "./dataset.ts";
 
 /** On a dataset: the CronJobs that it holds. */
 export const holdsAnnotation = "countersign.dev/holds";
-/** On a consumer: the datasets that hold it. It was running before the first of them did. */
+/** On a consumer: the datasets that hold it. It was running before the first of them suspended it. */
 export const heldByAnnotation = "countersign.dev/held-by";
 
 export const patchCronJobs: readonly AccessRule[] = [{ group: "batch", resource: "cronjobs", verbs: ["patch"] }];

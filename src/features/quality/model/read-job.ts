@@ -22,14 +22,14 @@ export interface Reading {
   readonly checkAllowed: (pod: ObjectRef) => Refusal | null;
 }
 
-/** A refusal says nothing about the Job: a later try may read it. */
+/** A refusal is not a result of the Job, and a later try may read it. */
 export async function readJob(reading: Reading, job: Live): Promise<Validation | Refusal> {
   const pod = await lastPod(reading.cluster, job);
   if (isRefusal(pod)) return pod;
   const result =
     pod === null ? noResult("The Job's pod is gone, and its log with it.") : await resultOf(reading, job, pod);
   if (isRefusal(result)) return result;
-  // Both tools' scripts usually exit with 1 when a check fails: then the checks say it all.
+  // Both tools' scripts usually exit with 1 when a check fails, and the checks already show that.
   const isUnexplained = jobStatus(job.object).kind === "failed" && !((result.tally?.failed ?? 0) > 0);
   return {
     job: job.ref.name,
@@ -66,7 +66,7 @@ async function resultOf(
   const query = { namespace: pod.namespace ?? "", pod: pod.name, previous: false, withRows: true, ...limits } as const;
   const log = checkAllowed(pod) ?? (await cluster.logs(query));
   if (isRefusal(log)) return log.code === "no-logs" ? noResult("The Job's container never started.") : log;
-  // What is missing may have held a result that failed.
+  // The missing part may have held a failed result.
   if (log.more) return noResult("The log could not be read whole. The limit is 4 MB and 100,000 lines.");
   return readLog(log.text, format, createdAt(job.object));
 }

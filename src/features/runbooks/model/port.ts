@@ -12,7 +12,7 @@ import type { Runbook } from "../../../core/runbooks/runbook.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 
 export interface RunbookService {
-  /** As they are accepted now. */
+  /** The currently accepted runbooks. */
   runbooks(): readonly Runbook[];
   calendars(): readonly Calendar[];
   /** Dry-runs every step as the runbook's account, to show what it would do now. Changes nothing. */
@@ -32,7 +32,7 @@ export interface RunbookService {
   ): Promise<RunbookDryRun | Refusal>;
   dryRunSchedule(repeat: Repeat, commandContext: CommandContext): Promise<RunbookDryRun | Refusal>;
   readonly runs: Pick<RunReads, "get" | "list">;
-  /** With the output of Jobs only where this person may read logs. */
+  /** Includes the output of Jobs only if this person may read logs. */
   results(run: string, person: Person): Promise<readonly StepResult[]>;
   readonly schedules: ScheduleReads;
   /** Only the requester and eligible approvers may call these three. `step` counts from 1. */

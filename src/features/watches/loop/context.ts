@@ -50,7 +50,7 @@ async function labelsIn(cluster: Cluster, object: Covered): Promise<NonNullable<
   const kind = await cluster.kindOf(object.kind);
   const at = { cluster: cluster.info.name, namespace: object.namespace || null, name: object.name };
   const found = isRefusal(kind) ? kind : await cluster.shared.read({ ...at, kind });
-  // Without an answer the check fails and is tried again: “not covered” could end a notice.
+  // Without an answer the check fails and is retried, because “not covered” could wrongly end a notice.
   if (isRefusal(found) && found.code === "cluster-unreachable") throw new Error(found.message);
   return found === null || isRefusal(found) ? null : mapAt(found, "metadata", "labels");
 }

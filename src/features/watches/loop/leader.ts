@@ -59,7 +59,7 @@ const takeLeaseIn = ({ clock }: Deps, tx: Tx): Promise<boolean> => tx.leases.tak
 const takeLease = async (deps: Deps): Promise<boolean> =>
   deps.store.exclusive || deps.store.transact((tx) => takeLeaseIn(deps, tx));
 
-/** Resolves when the lease may have been another's, who may have changed the notices. */
+/** Resolves when another replica may have held the lease, and so may have changed the notices. */
 async function renew(deps: Deps, signal: AbortSignal): Promise<void> {
   while (true) {
     const until = deps.clock.now() + leaseMs;

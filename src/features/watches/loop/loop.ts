@@ -148,7 +148,7 @@ class Checks {
     const ofAccount = clusters.as({ kind: "person", person: task.account, role: null });
     const cluster = limitedClusters(handling.deps, ofAccount, task.account).get(task.cluster);
     if (watches.length === 0 || cluster === null) {
-      // The failures before a pause say nothing about the time after it.
+      // Failures from before a pause don't count after it.
       task.failures = 0;
       return;
     }

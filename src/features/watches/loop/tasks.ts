@@ -2,7 +2,7 @@
 import type { Person } from "../../../core/person.ts";
 import type { ActiveWatch, Change, Topic } from "../topic.ts";
 
-/** Above this many changes, a check looks at everything. */
+/** Above this many changes, a check covers everything. */
 const maxChanges = 2_000;
 
 export interface Task {
@@ -12,7 +12,7 @@ export interface Task {
   readonly topic: Topic;
   account: Person;
   watches: readonly ActiveWatch[];
-  /** What changed since its last check, by resource and name. null: anything. */
+  /** The objects that changed since its last check, by resource and name. null means that anything may have changed. */
   changed: Map<string, Change> | null;
   dueAt: number;
   /** How many checks in a row have thrown. */

@@ -57,7 +57,7 @@ export class Triggers {
     }
   }
 
-  /** Now and then, makes the tasks due that depend on something which the bot may not watch. */
+  /** Periodically makes tasks due that depend on a resource which the bot may not watch. */
   pollForbidden(): void {
     const now = this.#deps.clock.now();
     if (now - this.#polledAt < pollMs) return;

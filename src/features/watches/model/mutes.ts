@@ -3,7 +3,7 @@ import type { Notice } from "../../../core/records/watch.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 
 export interface Mutes {
-  /** `until` null ends the mute. Refuses unless the notice is one of this channel's. */
+  /** An `until` of null ends the mute. Refuses unless the notice belongs to this channel. */
   set(mute: {
     readonly id: string;
     readonly channelId: string;

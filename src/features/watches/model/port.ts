@@ -21,14 +21,14 @@ interface WatchList {
 }
 
 export interface Watches {
-  /** Begins all of them or none, and tells the channel. One that exists is changed. */
+  /** Starts all of the watches or none, and notifies the channel. An existing watch is updated. */
   begin(wanted: WantedWatch): Promise<Message | Refusal>;
   /** The person gets one direct message for each scope. */
   untilHealthy(scopes: readonly WatchScope[], forMs: number): Promise<Message | Refusal>;
   list(channelId: string): Promise<WatchList>;
   /** The channel's messages that can be muted, or are, and that are about an object or a namespace of this name. */
   messagesAbout(channelId: string, name: string): Promise<readonly Notice[]>;
-  /** Ends those that a command began, and tells their channel. */
+  /** Ends the watches that a command started, and notifies their channel. */
   end(watches: readonly Watch[]): Promise<Message | Refusal>;
 }
 

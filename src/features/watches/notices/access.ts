@@ -13,9 +13,9 @@ import { checkCreator, isUnanswered } from "../subscriptions/rights.ts";
 
 export type Access =
   | "allowed"
-  /** Whoever the incident reads as may not read it. Such an incident has no say in where it is shown. */
+  /** The incident's reader may not read it, so this incident does not affect where it is shown. */
   | "denied"
-  /** They may, but its channel is shared outside or has another account. */
+  /** The reader may read it, but the channel is shared externally or has another account. */
   | "wrong-channel"
   /** It has no channel yet, its reader's sign-in has expired, or Slack or the cluster did not answer. */
   | "unknown";

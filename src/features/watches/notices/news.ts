@@ -1,4 +1,4 @@
-// Decides whether an observation is news to a channel: another cause, or a much larger effect, than it was notified of.
+// Decides whether an observation deserves a new message: it has another cause, or a much larger effect, than the channel was told.
 import { createHash } from "node:crypto";
 import type { CausePath, Notice, Notified } from "../../../core/records/watch.ts";
 import { hourMs, minuteMs } from "../../../core/time/duration.ts";
@@ -6,11 +6,11 @@ import type { Impact } from "../topic.ts";
 
 /** Pods that began together fail some seconds apart. */
 const atOnceMs = 15_000;
-/** One fault takes a while to show all that it harms, and people are reading its message. */
+/** A fault takes a while to show its full effect, and people are already reading its message. */
 const unfoldsWithinMs = 3 * minuteMs;
 /** So that a job that fails every night is posted every night. */
 const remindAfterMs = 20 * hourMs;
-/** A program that ends with other words each time must not fill the channel. */
+/** A program that fails with a different message each time must not flood the channel. */
 const maxVariants = 3;
 const maxCauses = 50;
 
@@ -35,7 +35,7 @@ export function weigh(before: Notice, impact: Impact, now: number): Weighed {
   const fresh = firstNotified(impact, now);
   const isOpen = before.state === "open";
   const told = before.notified;
-  // Earlier releases did not store it. What returns may be anything, so it notifies.
+  // Earlier releases did not store this. A returning problem may have any cause, so it notifies.
   if (told === undefined) return { isNews: !isOpen, notified: fresh };
   if (impact.isSilenced === true) return { isNews: false, notified: { ...told, level: 0, expectedLevel: 0, at: 0 } };
   const unknown = fresh.causes.filter((cause) => !isKnown(told.causes, cause));
@@ -50,7 +50,7 @@ export function weigh(before: Notice, impact: Impact, now: number): Weighed {
     : { isNews: false, notified: { ...told, causes, level, count } };
 }
 
-/** What a message of this age stands for. Its readers expect a young fault to grow. */
+/** Returns the impact that a message of this age already covers. Its readers expect a new fault to grow. */
 function accepted(told: Notified, fresh: Notified, ageMs: number): Pick<Notified, "level" | "count"> {
   const isUnfolding = ageMs < unfoldsWithinMs;
   const isExpected = ageMs < atOnceMs || (isUnfolding && fresh.level <= told.expectedLevel);

@@ -1,4 +1,4 @@
-// Decides what an observation makes of a notice: a new one, an update, its end, or its return.
+// Decides how an observation changes a notice: it opens, updates, ends or reopens it.
 // Slack notifies nobody of an edit, so something worse than the last post gets a new message.
 import { createHash } from "node:crypto";
 import { mapMessage } from "../../../core/messages/map-message.ts";
@@ -10,7 +10,7 @@ import type { Task } from "../loop/tasks.ts";
 import type { Observation } from "../topic.ts";
 import { firstNotified, weigh } from "./news.ts";
 
-/** What comes back within this time of its end reuses its message. It covers a crash every hour. */
+/** A problem that returns within this time reuses its message. That covers a crash every hour. */
 const reopenWithinMs = 2 * hourMs;
 const maxTitleLength = 200;
 /** A dead node may affect thousands of objects. These are enough to find its incident. */
@@ -19,7 +19,7 @@ const maxAbout = 200;
 /** A notice that has no place yet gets a new message. */
 export type Draft = Omit<Notice, "place"> & {
   readonly place: Notice["place"] | null;
-  /** It gets a new message where its earlier one is. */
+  /** The notice gets a new message in the same place as its earlier one. */
   readonly isNews?: true;
 };
 
@@ -62,7 +62,7 @@ export function nextNotice(task: Task, before: Notice | null, seen: Observation,
 function stillOrAgain(notice: Notice, seen: Observation, now: number): Draft {
   const weighed = seen.impact === undefined ? null : weigh(notice, seen.impact, now);
   const kept = { ...notice, ...(weighed && { notified: weighed.notified }) };
-  // A mute is for what its message said.
+  // A mute applies only to what its message reported.
   const next = weighed?.isNews === true ? { ...kept, muted: null, isNews: true as const } : kept;
   if (notice.state === "open") return next;
   const since = Math.max(seen.since, notice.endedAt ?? 0);
@@ -76,7 +76,7 @@ function isPast(notice: Notice, now: number): boolean {
   return notice.endedAt !== null && now - notice.endedAt > reopenWithinMs && !isMuted(notice, now);
 }
 
-/** All of the task's watches, where none names its objects more closely. */
+/** Returns all of the task's watches if none names the notice's objects more specifically. */
 function watchesAbout({ watches }: Task, about: Notice["about"]): readonly string[] {
   const covering = watches.filter(({ scope: { namespace, workload } }) =>
     about.some((one) => (namespace ?? one.namespace) === one.namespace && (workload?.name ?? one.name) === one.name),

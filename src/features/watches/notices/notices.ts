@@ -58,7 +58,7 @@ export class Notices {
     return notices;
   }
 
-  /** Leaves out the notices of paused watches, so that the topic does not take them for ended. */
+  /** Leaves out the notices of paused watches, so that the topic does not treat them as ended. */
   of(task: Task): Pick<TopicContext, "notices" | "otherNotices" | "state"> {
     const paused = new Set(task.watches.filter(({ isPaused }) => isPaused).map(({ id }) => id));
     const all = [...this.#in(task.channelId).values()].filter(({ state }) => state !== "unwatched");
@@ -69,7 +69,7 @@ export class Notices {
     };
   }
 
-  /** `isCurrent` is asked when its turn comes: the watch may have ended meanwhile. */
+  /** `isCurrent` is called just before the write, because the watch may have ended meanwhile. */
   async apply(task: Task, { observations, state }: TopicResult, isCurrent: () => boolean): Promise<void> {
     const { clock, channels } = this.#deps;
     const { channelId } = task;
@@ -132,7 +132,7 @@ export class Notices {
       .map(({ id, channelId }) => ({ id, channelId, next }));
     const { audience, incidents, drafts } = await this.#ask(task, edits);
     const placing = { incidents, audience, others: [], limit: 1, now };
-    // What stays held would otherwise cost a check of the rights each time.
+    // A notice that stays held would otherwise cost a rights check each time.
     const isSame = drafts.every(
       ({ draft, before }) => draft === before && isDeepStrictEqual(placeOf(draft, before, placing), before.place),
     );
@@ -184,7 +184,7 @@ export class Notices {
     for (const id of states) this.#states.delete(id);
   }
 
-  /** `task` null: its watches have ended, so nothing goes to an incident. */
+  /** `task` is null if its watches have ended. Nothing then goes to an incident. */
   async #ask(task: Task | null, edits: readonly Edit[]) {
     const known = edits.map((edit) => ({ edit, before: this.#in(edit.channelId).get(edit.id) ?? null }));
     const stored = known.flatMap(({ before }) => before ?? []);

@@ -68,7 +68,7 @@ function lasted({ since, endedAt }: Notice): string {
   return formatDuration(ms < 2 * minuteMs ? ms : ms - (ms % minuteMs));
 }
 
-/** The message above it tells of the last time only. */
+/** The message above describes only the latest occurrence. */
 const returns = ({ times, firstSince }: Notice): readonly Piece[] =>
   times === 1 ? [] : [{ kind: "small", text: [`${times} times in all. The first began `, time(firstSince), "."] }];
 
@@ -87,7 +87,7 @@ function withButton(parts: readonly Part[], button: Button): readonly Part[] {
   return parts.with(index, { ...row, buttons: [...row.buttons, button] });
 }
 
-/** What is open comes first. */
+/** Open notices come first. */
 export function digestMessage(notices: readonly Notice[]): Message {
   if (notices.length === 0) return oneLineMessage("info", ["What this digest listed continues in newer messages."]);
   const open = notices.filter(({ state }) => state === "open");

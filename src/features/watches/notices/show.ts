@@ -9,7 +9,7 @@ export function putLiving(tx: Tx, channelId: string, key: string, said: Message)
   return tx.outbox.put({ ...postTo(channelId, key, said), living: true });
 }
 
-/** Stores the notice, and posts or edits its message in its own channel unless that reads as before. */
+/** Stores the notice, and posts or edits its message in its own channel unless the text is unchanged. */
 export async function putNotice(tx: Tx, notice: Notice, before: Notice | null, now: number): Promise<void> {
   await tx.watchNotices.put(notice);
   const { place } = notice;
@@ -44,7 +44,7 @@ export async function putShared(tx: Tx, { key, channelId, before, after }: Share
 
 const stateOrder: readonly Notice["state"][] = ["open", "over", "unwatched"];
 
-/** It is open while any channel sees it so. The channel that sees most of it gives the text. */
+/** The notice is open while it is open in any channel. The channel that sees the most of it provides the text. */
 function shownAt(key: string, notices: readonly Notice[]): Notice | undefined {
   return notices
     .filter(({ place }) => place.kind === "incident" && place.key === key && !place.isHeld)

@@ -13,7 +13,7 @@ export function accountNamed({ inForce }: Deps, name: string | undefined): Perso
   return account === undefined ? null : accountPerson(account, incidents.timeZone);
 }
 
-/** null: there is no such channel. */
+/** Returns null if there is no such channel. */
 export async function findChannel({ channelId }: Deps, name: string): Promise<string | null | Refusal> {
   try {
     const id = await channelId(name);

@@ -9,14 +9,14 @@ export const topicsAnnotation = "countersign.dev/watch-topics";
 
 export interface Annotated {
   readonly scope: WatchScope;
-  /** As written. */
+  /** The annotation's raw value. */
   readonly channels: string;
   readonly topics: string;
 }
 
 interface Snapshot {
   readonly annotated: readonly Annotated[];
-  /** False while the object's kind can't be listed. That it has no annotation is then not known. */
+  /** False while the object's kind can't be listed. It is then unknown whether the object has an annotation. */
   knows(scope: WatchScope): boolean;
 }
 
@@ -46,7 +46,7 @@ export class Annotations {
     for (const source of this.#sources) this.#follow(source);
   }
 
-  /** Both parts are of one moment. A list that ends later must not make a missing annotation look removed. */
+  /** Both parts describe the same moment. A list that ends later must not make a missing annotation look removed. */
   snapshot(): Snapshot {
     const unlisted = this.#sources.filter(({ found }) => found === null);
     return {

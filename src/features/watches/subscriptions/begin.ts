@@ -49,7 +49,7 @@ export async function beginWatches(deps: Deps, creator: Person, wanted: WantedWa
     if (tooMany !== null) return tooMany;
     const earlier = (watch: Watch) => before.find(({ id }) => id === watch.id);
     if (watches.every((watch) => isSame(watch, earlier(watch)))) return describe(watches, "already watches", notes);
-    // What began before the repetition is still news.
+    // A problem that began before the command was repeated is still reported.
     for (const watch of watches)
       await putWatch(deps, tx, { ...watch, createdAt: earlier(watch)?.createdAt ?? now }, creator);
     const told = describe(watches, "now watches", notes);
@@ -78,7 +78,7 @@ const isSame = (watch: Watch, before: Watch | undefined): boolean =>
   before.expiresAt === watch.expiresAt &&
   before.createdBy?.userId === watch.createdBy?.userId;
 
-/** Asks Slack anew: the bot may have been invited a moment ago. */
+/** Bypasses the cache, because the bot may have been invited a moment ago. */
 async function checkChannel({ people }: Deps, channelId: string): Promise<Refusal | null> {
   const found = await people.channel(channelId, 0);
   if (isRefusal(found)) return found;
@@ -95,7 +95,10 @@ interface Chosen {
   readonly leftOut: readonly string[];
 }
 
-/** Without a choice, what the account can't show is left out. What the creator may not read is never left out in silence. */
+/**
+ * If no topics were chosen, those that the account can't show are left out. A topic that the creator may not read is
+ * never dropped silently.
+ */
 async function chooseTopics(
   deps: Deps,
   readers: Readers,
@@ -110,7 +113,7 @@ async function chooseTopics(
   const [first] = shown.refusals;
   const unanswered = shown.refusals.find(isUnanswered);
   if (unanswered !== undefined) return unanswered;
-  // Alerts alone say nothing of the account's rights in the cluster.
+  // The topic `alerts` alone does not test the account's rights in the cluster.
   if (first !== undefined && (wanted !== null || shown.passed.every((topic) => topic === "alerts"))) return first;
   const { passed, refusals } = await refusalsOf(shown.passed, (topic) => checkCreator(deps, readers, scope, topic));
   const refusal = refusals.find(isUnanswered) ?? refusals[0];

@@ -17,7 +17,7 @@ export const watchRecords: ClusterRecordHooks = {
     const moving = (await tx.watches.all()).filter(
       (one) => isTyped(one) && rename(one.scope.cluster) !== one.scope.cluster,
     );
-    // All of them go first: where two names swap, one's new id can be another's old one.
+    // Remove all of them first, because if two names swap, one watch's new id can be another's old id.
     for (const watch of moving)
       await removeWatch(deps, tx, watch, { actor: null, says: "It goes on under its cluster's new name." });
     for (const watch of moving) {

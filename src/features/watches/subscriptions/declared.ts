@@ -14,19 +14,22 @@ export type Declared = Pick<Watch, "id" | "source" | "channelId" | "scope" | "to
 export interface Declarations {
   readonly config: WatchesConfig;
   readonly clusters: readonly string[];
-  /** By their names in the configuration. null: the bot sees no such channel. Absent: Slack has not said. */
+  /**
+   * Keyed by the channels' names in the configuration. null if the bot sees no such channel, and absent if Slack has
+   * not answered.
+   */
   readonly channelIds: ReadonlyMap<string, string | null>;
   readonly annotated: readonly Annotated[];
 }
 
-/** What people write between several names, JSON and YAML lists included. */
+/** The separators that people write between names, including those of JSON and YAML lists. */
 const separators = /[\s,;[\]"']+/;
 const maxChannelsNamed = 10;
 
 const bare = (channel: string): string => channel.replace(/^#/, "").toLowerCase();
 const quoted = (text: string): string => `“${oneLine(redact(text), 80)}”`;
 
-/** `undecided` are the ids of those whose channel Slack has not named yet. */
+/** `undecided` holds the ids of the watches whose channel Slack has not resolved yet. */
 export function declaredWatches(given: Declarations): { watches: readonly Declared[]; undecided: ReadonlySet<string> } {
   const { config, channelIds } = given;
   const byId = new Map<string, Declared>();

@@ -6,7 +6,7 @@ export const maxTyped = 2_000;
 /** Also for one person's watches `until healthy`. */
 export const maxInChannel = 200;
 export const maxAnnotated = 2_000;
-/** Of annotations that do nothing, so many are kept for `watches` to show. */
+/** At most this many ineffective annotations are kept for `watches` to show. */
 export const maxIgnored = 100;
 
 export function checkLimits(stored: readonly Watch[], wanted: readonly Watch[]): Refusal | null {

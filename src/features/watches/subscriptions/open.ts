@@ -1,4 +1,4 @@
-// Gives the loop the watches that hold now, and keeps them up to date in the background.
+// Provides the active watches to the loop, and keeps them up to date in the background.
 import type { Person } from "../../../core/person.ts";
 import type { Notice, Watch } from "../../../core/records/watch.ts";
 import { weigh } from "../notices/news.ts";
@@ -53,7 +53,10 @@ export class Subscriptions {
     return this.#active;
   }
 
-  /** Checks the watches' rights if the result has news. False if one has changed, has stopped, or can't be checked. */
+  /**
+   * Checks the watches' rights if the result has something to post. Returns false if a watch has changed, has stopped,
+   * or can't be checked.
+   */
   async mayPost({ watches, notices, now }: TopicContext, { observations }: TopicResult): Promise<boolean> {
     return !observations.some((one) => isNews(one, notices, now)) || this.holds(watches);
   }

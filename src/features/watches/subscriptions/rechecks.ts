@@ -13,11 +13,11 @@ import { judgeWatch, type Verdict } from "./verdict.ts";
 /** A watch posts without another check for this long. */
 const freshMs = 5_000;
 const retryMs = 10_000;
-/** Between the checks that a new policy or the end of an outage makes due. */
+/** The pause between the checks that a new policy or the end of an outage makes due. */
 const paceMs = 1_000;
-/** Between two checks of watches that have nothing to post. They take turns. */
+/** The pause between two checks of watches that have nothing to post. They take turns. */
 const turnMs = (count: number): number => (count <= 20 ? minuteMs / 2 : minuteMs);
-/** So many checks in a minute ask Slack anew. Further ones use its cached answers, and one listing for all channels. */
+/** This many checks a minute bypass the Slack cache. Further ones use cached answers, and one listing for all channels. */
 const maxFreshChecks = 10;
 
 interface Checked {
@@ -72,7 +72,7 @@ export class Rechecks {
     if (urgent !== undefined) void this.#check(urgent);
     if (urgent !== undefined || this.#running.size > 0) return now + paceMs;
     const everyMs = turnMs(watches.length);
-    // Suspended watches have turns of their own, so that they go on soon.
+    // Suspended watches have their own turns, so that they resume soon.
     for (const group of ["active", "suspended"] as const) {
       if (Math.abs(now - this.#turnAt[group]) < everyMs) continue;
       this.#turnAt[group] = now;
@@ -91,7 +91,7 @@ export class Rechecks {
   /** Never rejects. */
   #check(watch: Watch): Promise<Verdict> {
     const running = this.#running.get(watch.id);
-    // The one under way may be of an earlier record or policy.
+    // The running check may be based on an earlier record or policy.
     if (running !== undefined)
       return running.then(() => {
         const last = this.#checked.get(watch.id);

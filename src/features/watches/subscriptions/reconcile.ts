@@ -12,7 +12,7 @@ import { putWatch, removeWatch, watchesChanged } from "./stored.ts";
 const retryMs = 15_000;
 /** Looking for a channel that does not exist lists all channels of the workspace. */
 const lookAgainMs = 10 * minuteMs;
-/** A transaction holds up all others. */
+/** The limit for one transaction, which blocks all others while it runs. */
 const maxWrites = 50;
 
 export class Reconciler {
@@ -62,7 +62,7 @@ export class Reconciler {
     const annotated = seen?.annotated ?? [];
     const { watches, undecided } = declaredWatches({ config, clusters, channelIds: this.#channelIds, annotated });
     const wanted = new Set(watches.map(({ id }) => id));
-    // While a cluster is away, a channel that the configuration has dropped still loses its watches.
+    // While a cluster is unreachable, a channel that was removed from the configuration still loses its watches.
     const mayStay = ({ id, source, scope, channelId, account }: Watch): boolean =>
       undecided.has(id) ||
       (source === "annotation" &&
@@ -125,7 +125,7 @@ export class Reconciler {
   }
 }
 
-/** Of a watch with a channel, `suspended` is set by the checks of its rights. */
+/** For a watch with a channel, the rights checks set `suspended`. */
 const isStored = (wanted: Declared, stored: Watch | undefined): boolean =>
   stored?.channelId === wanted.channelId &&
   stored.account === wanted.account &&

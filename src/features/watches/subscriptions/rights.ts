@@ -57,7 +57,7 @@ interface Read {
   readonly system?: string | undefined;
 }
 
-/** Those of the resources that the person may not read there. */
+/** Returns the resources that the person may not read there. */
 async function forbiddenTo(
   { clusters }: Deps,
   person: Person,

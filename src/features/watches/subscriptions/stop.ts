@@ -1,4 +1,4 @@
-// Stops a watch that no longer holds, and says so once.
+// Stops a watch that is no longer valid, and reports that once.
 import { bold, type Message, type Text } from "../../../core/messages/message.ts";
 import { notice } from "../../../core/messages/notice.ts";
 import type { Tx } from "../../../core/ports/store.ts";
@@ -44,7 +44,7 @@ const byError: readonly (readonly [string, string])[] = [
   ["channel_not_found", closedChannel.gone],
 ];
 
-/** Slack has refused a message for good. Most reasons are about the message, and stop nothing. */
+/** Called when Slack has permanently refused a message. Most reasons concern only the message, and stop no watch. */
 export async function stopInChannel(deps: Deps, channelId: string, reason: string): Promise<void> {
   const [, says] = byError.find(([code]) => reason.includes(code)) ?? [];
   const isHere = (watch: Watch): boolean => watch.channelId === channelId && watch.isUntilHealthy !== true;

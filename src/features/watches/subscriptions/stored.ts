@@ -42,7 +42,7 @@ async function record(deps: Deps, tx: Tx, watch: Watch, { actor, says }: Recorde
   await appendAudit(tx, event, deps.channels.audit);
 }
 
-/** `to` is a channel or a person. The caller's transaction makes sure that it is said once. */
+/** `to` is a channel or a person. The caller's transaction ensures that it is sent once. */
 export function tell({ random }: Deps, tx: Tx, to: string, said: Message): Promise<void> {
   return tx.outbox.put(postTo(to, `watches:${Buffer.from(random(12)).toString("hex")}`, said));
 }

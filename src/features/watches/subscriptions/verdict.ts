@@ -1,4 +1,4 @@
-// Checks whether a stored watch still holds: its channel, its account and its creator.
+// Checks whether a stored watch is still valid: its channel, its account and its creator.
 
 import type { Watch } from "../../../core/records/watch.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
@@ -18,7 +18,7 @@ const unknown: Verdict = { kind: "unknown" };
 const stops = (cause: Stop["cause"], says: string): Verdict => ({ kind: "stops", cause, says });
 const verdictOf = (refusal: Refusal): Verdict => (isUnanswered(refusal) ? unknown : stops("rights", refusal.message));
 
-/** `isFresh`: what Slack has said of the channel and the creator is not taken from the cache. */
+/** With `isFresh`, the channel and the creator are read from Slack and not from the cache. */
 export async function judgeWatch(deps: Deps, watch: Watch, isFresh: boolean): Promise<Verdict> {
   const { scope, topics, createdBy } = watch;
   const ofChannel = await judgeChannel(deps, watch.channelId, isFresh);

@@ -1,5 +1,5 @@
-// Exports what is used of the AWS credential providers.
-// In the bundle, `import()` of a CommonJS package gives no names. So this file is what is loaded late.
+// Re-exports the used parts of the AWS credential providers.
+// In the bundle, `import()` of a CommonJS package has no named exports, so this file is loaded lazily instead.
 export {
   fromHttp,
   fromIni,

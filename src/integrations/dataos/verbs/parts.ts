@@ -62,7 +62,7 @@ export const byTheBot = "DataOS sees the bot's API key, not the requester.";
 
 interface Edit {
   readonly path: readonly string[];
-  /** null takes the field out. */
+  /** null removes the field. */
   readonly value: Json;
   /** For the card: the field's name, its old value and its new value. */
   readonly shown: readonly [string, Json, Json];

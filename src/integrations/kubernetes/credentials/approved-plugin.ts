@@ -1,4 +1,4 @@
-// Holds a kubeconfig's exec plugin to the one that the configuration approves, and builds its environment.
+// Checks a kubeconfig's exec plugin against the one that the configuration approves, and builds its environment.
 // Nobody approves a kubeconfig's content, so whoever can edit one could otherwise run any program beside the bot's
 // keys.
 
@@ -69,7 +69,7 @@ function isSameProgram({ name, command }: NamedPlugin, approved: string): boolea
   return command === approved || (isProgram(approved) && realpathSync(command) === realpathSync(approved));
 }
 
-/** What any program needs to find its files and trust its servers. */
+/** The variables that any program needs to find its files and trust its servers. */
 const inherited =
   /^(PATH|HOME|USER|LOGNAME|TMPDIR|TZ|LANG|LC_ALL|XDG_(CONFIG|CACHE|DATA)_HOME|SSL_CERT_(FILE|DIR)|NO_PROXY|no_proxy)$/;
 const proxy = /^(HTTPS?_PROXY|https?_proxy)$/;

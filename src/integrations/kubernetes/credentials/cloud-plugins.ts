@@ -11,7 +11,7 @@ export type Cloud = "eks" | "gke" | "aks";
 
 export interface BuiltIn {
   readonly cloud: Cloud;
-  /** Calls nobody yet. Throws `NotBuiltIn` if the plugin signs a person in, and the bot has no identity of its own. */
+  /** Makes no call yet. Throws `NotBuiltIn` if the plugin signs a person in, and the bot has no identity of its own. */
   open(clock: Pick<Clock, "now">): TokenSource;
 }
 

@@ -5,9 +5,9 @@ import { at, isJsonObject, type Json, listAt, textAt } from "../../../core/json/
 import type { Kubeconfig } from "../kubeconfig.ts";
 
 export interface NamedPlugin {
-  /** As it is written. */
+  /** The command as written in the kubeconfig. */
   readonly name: string;
-  /** Absolute; null if there is no such program. */
+  /** An absolute path, or null if there is no such program. */
   readonly command: string | null;
   readonly args: readonly string[];
   /** The values may be secrets. */

@@ -4,12 +4,12 @@ import type { Clock } from "../../../core/ports/clock.ts";
 import { CredentialError } from "../../cloud/index.ts";
 
 export interface Program {
-  /** Absolute. */
+  /** An absolute path. */
   readonly command: string;
   readonly args: readonly string[];
   /** The whole environment. */
   readonly env: Readonly<Record<string, string>>;
-  /** A person started it: it may ask them, and has no deadline. Never so for the bot. */
+  /** A person started it, so it may prompt them and has no deadline. This is never true for the bot. */
   readonly hasTerminal?: boolean;
 }
 
@@ -25,7 +25,8 @@ export async function runPlugin(
   if (closed.aborted) throw pluginError(command, "was not run, because the connection is closed");
   const { promise, resolve, reject } = Promise.withResolvers<string>();
   const person = hasTerminal ? "inherit" : "ignore";
-  // It gets a process group of its own, so that the programs that it starts can be killed with it. That would cost it the terminal.
+  // It gets its own process group, so that its child processes can be killed with it. A program with a terminal would
+  // lose it that way.
   const child = spawn(command, args, { env, stdio: [person, "pipe", person], detached: !hasTerminal });
   const stop = (why: string): void => {
     reject(pluginError(command, why));

@@ -9,7 +9,7 @@ import { minuteMs } from "../../../core/time/duration.ts";
 
 /** Some 1.5 MB for a cluster in which everything changes. */
 const maxChanges = 5_000;
-/** Dropped together, so that they are sorted once for many. */
+/** This many are dropped together, so that one sort serves many changes. */
 const slack = 500;
 
 /** The same action on the same object within this time of the last counts as one change, with a count. */
@@ -101,7 +101,7 @@ function shouldMerge(last: RecentChange, next: Once): boolean {
   return apartMs >= 0 && apartMs < (isRoutine.has(next.what) ? mergeWithinMs : briefMs);
 }
 
-/** From the first state to the last. */
+/** Merges them into one change from the first state to the last. */
 const joined = (last: RecentChange, next: Once): RecentChange => ({
   ...last,
   ...(next.to === undefined ? {} : { to: next.to }),

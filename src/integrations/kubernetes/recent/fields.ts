@@ -46,7 +46,7 @@ export function changedFields(before: FieldHashes, object: JsonObject): readonly
   const changed: ChangedField[] = [];
   const visit = (place: number, name: string, value: Json, path: readonly string[]): void => {
     const children = childrenOf(name, value);
-    // A new item of a list is one change. Of a new map, its keys say more.
+    // A new list item is one change. For a new map, its keys are more informative.
     if (children === null || (!known.has(place) && (children.length === 0 || path.at(-1)?.startsWith("k:")))) {
       if (known.get(place) !== valueHash(value)) changed.push({ path, how: Array.isArray(value) ? "list" : "set" });
       return;
@@ -62,7 +62,7 @@ export function changedFields(before: FieldHashes, object: JsonObject): readonly
   return changed;
 }
 
-/** The paths in a manager's `fieldsV1`. They end at a list whose keys are no names, since those are values. */
+/** Lists the paths in a manager's `fieldsV1`. A path ends at a list whose keys are not names, because those keys are values. */
 export function ownedPaths(fields: JsonObject, path: readonly string[] = []): readonly (readonly string[])[] {
   const elements = Object.keys(fields).filter((one) => one !== ".");
   const isNamed = (one: string): boolean => one.startsWith("f:") || one.startsWith('k:{"name":');

@@ -57,7 +57,7 @@ function ofRelease({ name, revision, status }: Release): readonly DetectedChange
   return what === undefined ? [] : [{ kind: "HelmRelease", name, what, to: revision }];
 }
 
-/** A new version without a new time or fewer fields is no write: storage migrations and new encryption keys make such. */
+/** A new version without a new time or fewer fields is not a write. Storage migrations and new encryption keys cause those. */
 function writesBetween(before: Setting, now: Setting, object: JsonObject, isFresh: boolean): readonly DetectedWrite[] {
   if (before.version === now.version) return [];
   const { by } = writerSince(object, before);

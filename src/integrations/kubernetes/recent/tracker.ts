@@ -15,9 +15,9 @@ export type ObjectSnapshot = LastWrite;
 
 export interface DetectedChange extends Partial<Pick<RecentChange, "kind" | "name" | "from" | "to">> {
   readonly what: RecentChangeKind;
-  /** In ms, where the object says when; else it is the moment at which it was seen. */
+  /** In ms. Taken from the object if it has a time, and otherwise the moment at which it was seen. */
   readonly at?: number;
-  /** The field of its specification that changed, where that is one. */
+  /** The field of its spec that changed, if there is exactly one. */
   readonly field?: string;
   /** Kubernetes itself made the change, so no field manager is named. */
   readonly isByItself?: true;
@@ -148,11 +148,11 @@ export function trackChanges<K extends ObjectSnapshot>(
   };
 }
 
-/** The rest of the second that managedFields cut off, and the way of the event. */
+/** Covers the fraction of a second that managedFields drop, and the event's delivery time. */
 const freshMs = 3_000;
 const deletion: DetectedWrite = { what: "deleted", by: null, paths: [], isExact: true };
 const nobody = { by: null, request: null };
 
-/** No name in Kubernetes holds a slash. Copied, since a joined text keeps its parts in memory too. */
+/** No Kubernetes name holds a slash. The key is copied, because a concatenated string keeps its parts in memory. */
 const keyOf = (object: JsonObject): string =>
   Buffer.from(`${textAt(object, "metadata", "namespace")}/${textAt(object, "metadata", "name")}`).toString("latin1");

@@ -31,7 +31,7 @@ export async function visibleChanges(
   { namespace, about, writes }: ChangesQuery,
   withRollouts = false,
 ): Promise<SeenChanges | Refusal> {
-  // Watches ask at every change of a status, and mostly there is nothing.
+  // Watches call this at every status change, and mostly there are no changes.
   if (writes && seen.changes.length === 0) return seen;
   const asked = [...watched, ...(withRollouts ? [rollouts] : [])].filter(
     ({ resource, kinds }) =>

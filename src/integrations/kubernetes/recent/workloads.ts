@@ -22,7 +22,7 @@ interface Workload extends ObjectSnapshot {
   readonly restartAt?: string;
   /** A short digest of the pod template. */
   readonly template: string;
-  /** In seconds. An object that is created again begins its generations again. */
+  /** In seconds. An object that is created again restarts its generation count. */
   readonly created: number;
   readonly specFields: FieldHashes;
   readonly metadataFields: FieldHashes;
@@ -65,7 +65,7 @@ const hasOwner = (object: JsonObject): boolean =>
   helmReleaseOf(object) !== null ||
   writesOf(object).some((one) => appKindOfManager(textAt(one, "manager")) !== null);
 
-/** Whoever sets a field takes it over, which names even the writers that leave no time, as through `scale`. */
+/** A writer that sets a field takes it over. That identifies even writers that leave no time, such as through `scale`. */
 function writesBetween(
   before: Workload,
   now: Workload,
@@ -106,7 +106,7 @@ function ofTemplate(before: Workload, now: Workload): readonly DetectedChange[] 
   return [{ what: before.restartedAt === now.restartedAt ? "template" : "restarted" }];
 }
 
-/** Only those that differ; with their registries where the rest is the same. */
+/** Returns only the images that differ, with their registries if the rest is the same. */
 function imagesOf({ images: before }: Workload, { images: now }: Workload): { readonly from: string; to: string } {
   const gone = before.filter((image, index) => image !== now[index]);
   const come = now.filter((image, index) => image !== before[index]);

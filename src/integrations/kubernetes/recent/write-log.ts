@@ -19,7 +19,7 @@ export interface DetectedWrite extends Pick<RecentChange, "by" | "from" | "to"> 
   readonly isExact: boolean;
 }
 
-/** Tools and controllers keep their books in these. */
+/** Tools and controllers store their bookkeeping in these fields. */
 export const isBookkeeping = (annotation: string): boolean =>
   annotation === lastAppliedAnnotation ||
   annotation === requestAnnotation ||
@@ -34,7 +34,7 @@ export function writeBy(object: JsonObject, by: string): DetectedWrite {
   return { what: "changed", by, paths, isExact: paths.length === 1 };
 }
 
-/** The last write of an object that is seen for the first time. None if the object does not tell. */
+/** Returns the last write of an object that is seen for the first time, or none if its metadata does not show one. */
 export function lastWriteOf(object: JsonObject): readonly DetectedWrite[] {
   const written = lastWritten(object);
   const entries = writesOf(object);

@@ -1,5 +1,5 @@
-// Tells whether two contexts lead to one cluster, by what it answers. An address does not tell: a proxy, a TLS name or
-// the credential may pick the cluster behind it.
+// Checks whether two contexts lead to the same cluster, from its answers.
+// The address is not enough, because a proxy, a TLS name or the credential may select the cluster behind it.
 import { textAt } from "../../../core/json/json.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { readClusterUid } from "../identity.ts";
@@ -10,7 +10,7 @@ import { metadataOnly, type Reader } from "./visit.ts";
  * uid, and an admin can list those. Source: kubernetes.io/docs/reference/debug-cluster/flow-control
  */
 export interface Fingerprint {
-  /** That of the namespace kube-system. Null stands for unknown, here and below. */
+  /** The uid of the namespace kube-system. Here and below, null means unknown. */
   readonly uid: string | null;
   readonly flowSchema: string | null;
   readonly allFlowSchemas: readonly string[] | null;
@@ -31,7 +31,7 @@ export async function readFingerprint({ api, flowSchema, list }: Reader): Promis
   };
 }
 
-/** Null if the answers don't tell. */
+/** Returns null if the answers are inconclusive. */
 export function isSameCluster(a: Fingerprint, b: Fingerprint): boolean | null {
   if (a.uid !== null && b.uid !== null) return a.uid === b.uid;
   if (a.flowSchema === null || b.flowSchema === null) return null;

@@ -1,4 +1,4 @@
-// Opens one connection for `init`'s reads. What the caller may not read is null, and no error.
+// Opens one connection for `init`'s reads. A forbidden read returns null instead of an error.
 import type { ClusterConfig } from "../../../core/config/config.ts";
 import { at, type Json, listAt } from "../../../core/json/json.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
@@ -16,7 +16,7 @@ export interface Visit {
   /** Null signs in as the bot does. */
   readonly login: ShellLogin | null;
   readonly clock: Clock;
-  /** The program's own. */
+  /** The version of this program. */
   readonly version: string;
 }
 

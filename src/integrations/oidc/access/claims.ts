@@ -26,7 +26,7 @@ export interface ExpectedClaims extends Pick<AgentOAuth, "scopes" | "subjectClai
   readonly linkIssuer: string;
 }
 
-/** A token may come from a clock that is ahead; one that has expired gets no grace, since clients refresh. */
+/** A token may come from a clock that is ahead. An expired token gets no grace period, because clients refresh. */
 const aheadMs = 30_000;
 
 export function bearerIn(claims: JsonObject, expected: ExpectedClaims, now: number): Bearer | TokenNotAccepted {

@@ -14,7 +14,7 @@ const askAgainMs = 10_000;
 
 type KeySet = ReturnType<typeof createLocalJWKSet>;
 
-/** Rejects with what `unanswered` reads. */
+/** Rejects with an error that `unanswered` can explain. */
 export async function publishedKeys({ discover, fetch }: ProviderClient): Promise<KeySet> {
   const headers = { accept: "application/json" };
   const answer = await fetch((await discover()).keys, { method: "GET", headers, body: undefined, redirect: "manual" });

@@ -94,7 +94,7 @@ function schemaIn({ specSchema: { jsonSchema } }: WrittenType): JsonObject | str
   if (read.kind === "over-limit") return read.problem;
   if (read.kind !== "json") return `is not valid JSON${read.position === undefined ? "" : ` at its ${read.position}`}`;
   try {
-    // Throws for what a parser lets through and no digest can hold, such as 1e999.
+    // This throws for values that a parser accepts but no digest can hold, such as 1e999.
     digestOf(read.value);
     return isJsonObject(read.value) ? read.value : "must be a JSON object";
   } catch {

@@ -25,7 +25,7 @@ export interface Meta {
 export interface Form {
   readonly type: "operator" | "resource";
   readonly versions: readonly string[];
-  /** The schemas of its own keys. */
+  /** The schemas of the keys that only this kind of manifest has. */
   readonly own: JsonObject;
 }
 

@@ -20,7 +20,7 @@ const maxErrors = 200;
 export function faultsIn(errors: readonly ErrorObject[], value: Json): readonly Fault[] {
   const some = errors.slice(0, maxErrors).filter(({ keyword }) => keyword !== "if");
   const choices = some.filter(({ keyword }) => keyword === "anyOf" || keyword === "oneOf");
-  // What each alternative asks for would read as if all were needed.
+  // Listing each alternative's requirements would read as if all were needed.
   const within = (choice: ErrorObject) =>
     some.filter(({ schemaPath }) => schemaPath.startsWith(`${choice.schemaPath}/`));
   const inner = new Set(choices.flatMap(within));

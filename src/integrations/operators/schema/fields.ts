@@ -18,7 +18,7 @@ export interface Field {
 
 const isPlainKey = (key: string): boolean => /^[A-Za-z][\w-]{0,63}$/.test(key);
 
-/** Two levels deep; what is below is written as JSON. */
+/** Lists two levels of fields. Deeper values are written as JSON. */
 export function fieldsOf(root: JsonObject): readonly Field[] {
   const whole = (part: Json | undefined) => ({ ...mapAt(referredTo(root, at(part, "$ref"))), ...mapAt(part) });
   const inside = (part: JsonObject): readonly Field[] =>

@@ -39,7 +39,7 @@ export class PatternBudget {
 
 const tokens = /\\Q.*?(?:\\E|$)|\\[pPxu]\{[^}]*\}|\\.|\[\^?\]?(?:\[:\^?\w+:\]|\\.|[^\]])*\]?|\{(\d+)(?:,(\d*))?\}|./gs;
 
-/** An estimate that needs no compiling: a group of 290 characters with {999} would take 300 MB before its size is known. */
+/** Estimates the size without compiling, because a group of 290 characters with {999} would take 300 MB to compile. */
 function writtenOutLength(pattern: string): number {
   const outer: number[] = [];
   let [length, last] = [0, 0];

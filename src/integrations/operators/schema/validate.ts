@@ -71,7 +71,7 @@ export function schemaFaults(schema: JsonObject, budget = new PatternBudget()): 
 export function valueFaults(schema: JsonObject, value: Json): readonly Fault[] {
   const validate = validatorOf(schema);
   try {
-    // Not a sandbox: only a way to end synchronous work at a deadline.
+    // This is not a sandbox. It only ends synchronous work at a deadline.
     runInNewContext("check()", { check: () => validate(value) }, { timeout: withinMs });
   } catch {
     return [{ path: [], says: "can't be checked: its schema takes too long, or refers to itself without end" }];

@@ -25,7 +25,7 @@ export async function renderApplication(work: Work): Promise<readonly KubeObject
   if (!isEmpty(mapAt(app, "spec").sourceHydrator)) throw unsupported("sourceHydrator");
   blockRender(work, checkKeys(mapAt(app, "spec"), specFields, "the Application"));
   const tools = [textAt(app, "status", "sourceType"), ...textsAt(app, "status", "sourceTypes")];
-  // Argo CD also finds plugins by itself, and then only the status tells.
+  // Argo CD also discovers plugins by itself, and then only the app's status shows that.
   if (tools.includes("Plugin")) throw unsupported("config management plugins");
   const rendered: (readonly KubeObject[])[] = [];
   // A later source overrides an earlier one, so its inputs come first.

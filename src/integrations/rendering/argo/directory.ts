@@ -33,7 +33,7 @@ export async function renderDirectory(work: Work, { spec, files, folder }: Sourc
   return objects;
 }
 
-/** Argo CD passes over a file that does not look like a manifest. */
+/** Argo CD skips a file that does not look like a manifest. */
 async function objectsOf(work: Work, text: string, path: string): Promise<readonly KubeObject[]> {
   const has = (key: string): boolean =>
     text.includes(path.endsWith(".json") ? `"${key}"` : `${key}:`) || text.includes(`"${key}":`);

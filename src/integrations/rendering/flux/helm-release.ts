@@ -31,7 +31,7 @@ export async function renderHelmRelease(work: Work): Promise<readonly KubeObject
   const valuesFiles = await valuesFilesOf(work, chart.files);
   const copies = await copyChart(work, chart);
   if (!work.isRendering) return [];
-  // They take the place of the chart's own values.yaml.
+  // These replace the chart's own values.yaml.
   if (valuesFiles.length > 0) copies.set("chart/values.yaml", await mergedFiles(work, chart.files, valuesFiles));
   await keepVersionSuffix(work, copies);
   const { values, flags } = releaseValues(app);
@@ -98,7 +98,7 @@ function releaseName(release: KubeObject): string {
   return name.length <= 53 ? name : `${name.slice(0, 40)}-${hash("sha256", name).slice(0, 12)}`;
 }
 
-/** Flux's post-renderers are patches and images of Kustomize, and no programs. */
+/** Flux's post-renderers are Kustomize patches and images, not programs. */
 function postRender(work: Work, renderer: JsonObject, documents: readonly string[]): Promise<readonly string[]> {
   const settings = mapAt(renderer, "kustomize");
   blockRender(

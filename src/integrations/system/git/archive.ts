@@ -7,7 +7,7 @@ import { type Entry, Uint8ArrayReader, ZipReader } from "@zip.js/zip.js";
 import { modes } from "./host.ts";
 
 export interface ArchivedFile {
-  /** Without the archive's own folder. Not checked. */
+  /** The path without the archive's top folder. It is not validated. */
   readonly path: string;
   readonly mode: string;
   readonly size: number;

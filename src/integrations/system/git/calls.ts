@@ -1,4 +1,5 @@
-// Makes the calls about one repository. A failed read is thrown as `Refused`, and `caught` makes it a value again.
+// Makes the API calls for one repository.
+// A failed read is thrown as `Refused`, and `caught` turns it back into a value.
 
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import { tryJson } from "../../../core/json/read-json.ts";
@@ -45,7 +46,7 @@ export interface Paging {
 }
 
 interface Write<T> extends Pick<JsonRequest, "method" | "path" | "body"> {
-  /** Matches "STATUS MESSAGE" where the host means that something is not as the caller expected. */
+  /** Matches "STATUS MESSAGE" responses that mean that the state is not as the caller expected. */
   readonly moved?: RegExp;
   /** null: the answer does not show that it was done. */
   readonly value: (body: Json) => T | null;
@@ -146,7 +147,7 @@ export class Calls {
     return got.bytes;
   }
 
-  /** Sent once. */
+  /** Never retries. */
   async write<T>({ moved, value, ...ask }: Write<T>): Promise<HostAnswer<T>> {
     const answer = await this.send(ask);
     const unknown = (why: string) => ({ kind: "unknown", says: `${this.api.system}: ${why}` }) as const;

@@ -68,7 +68,7 @@ export const repositories = s.list(
 
 export const hostSettings = s.object("Its own settings.", ["repositories"], { repositories });
 
-/** Of a host's whole section. With two entries, their order would decide how an app's repository is changed. */
+/** Checks a host's whole section. With two entries, their order would decide how an app's repository is changed. */
 export function duplicateRepositories(servers: Json, section: string): readonly s.Problem[] {
   const all = listAt(servers).flatMap((server, index) =>
     listAt(server, "repositories").map((one, place) => {

@@ -1,4 +1,4 @@
-// Keeps the files of commits on disk, up to a limit. The folder that was used longest ago goes first.
+// Caches the files of commits on disk, up to a limit. The least recently used folder is evicted first.
 
 import { existsSync, rmSync } from "node:fs";
 import { lstat, mkdir, mkdtemp, readdir, realpath, rm } from "node:fs/promises";

@@ -38,7 +38,7 @@ export async function writeTree(host: Host, commit: string, folder: Folder, limi
   });
 }
 
-/** `..` may only lead the target: after a name, which may be another link, it could lead anywhere. */
+/** `..` may only appear at the start of the target. After a name, which may be another link, it could lead anywhere. */
 function staysInside(path: string, target: string): boolean {
   const steps = target.split("/").filter((step) => step !== "." && step !== "");
   const up = steps.lastIndexOf("..") + 1;

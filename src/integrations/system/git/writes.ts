@@ -24,7 +24,7 @@ function requireBranch({ name, branches }: HostedSettings, branch: string): void
   throw new Refused(refuse("target-refuses", `The bot may not change the branch ${branch} of ${name}.`, hint));
 }
 
-/** Whether the branch is surely none that the bot has created. */
+/** Whether the branch was certainly not created by the bot. */
 async function isOthers(host: Host, { branches }: HostedSettings, branch: string): Promise<boolean> {
   return branches.includes(branch) || branch === textAt(await host.calls.read(""), "default_branch");
 }

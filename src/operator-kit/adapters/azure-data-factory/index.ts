@@ -32,7 +32,7 @@ export const azureDataFactory = defineAdapter({
         factoryOf(azure, handle, call).ask({
           method: "POST",
           path: `${runPath(textAt(handle, "runId"))}/cancel`,
-          // Without it the pipelines that this one started go on.
+          // Without this, the pipelines that this one started keep running.
           query: { isRecursive: "true" },
         }),
     };

@@ -56,7 +56,7 @@ export const specSchema = specSchemaOf("Pipeline run", ["resourceGroupName", "fa
   },
 });
 
-/** Data Factory ignores each of these in silence, and would run more or other work than was approved. */
+/** Data Factory silently ignores each of these, and would run more or other work than was approved. */
 export function conflictIn(spec: JsonObject): string | null {
   const names = Object.keys(mapAt(spec, "parameters"));
   const isRerun = spec.referencePipelineRunID !== undefined;

@@ -8,7 +8,7 @@ export interface Started {
   readonly handle: Handle;
 }
 
-/** Room for an error with its cause, and still a part of one Slack section. */
+/** Leaves room for an error with its cause, and still fits into one Slack section. */
 const maxTextLength = 1_000;
 
 export const started = (handle: Handle): Started => ({ kind: "started", handle });
@@ -39,7 +39,7 @@ export function noRunId(platform: string): Unknown {
   return unknown(`${platform} accepted the call, but its answer has no usable run id. A run may have started.`);
 }
 
-/** For a retry that can't tell its own run from others. `ids`: the runs that could be its own. */
+/** For a retry that can't distinguish its own run from others. `ids` are the runs that could be its own. */
 export function notFoundAgain(platform: string, what: string, ids: readonly string[]): Unknown {
   const seen =
     ids.length === 0

@@ -6,7 +6,7 @@ import { refused, type Started, unknown } from "./answers.ts";
 import type { Reply } from "./platform.ts";
 import { networkVariables, type ReadVariable } from "./variables.ts";
 
-/** A handle holds all that finds its run: the resource's spec may have changed since the start. */
+/** A handle holds everything needed to find its run, because the resource's spec may have changed since the start. */
 interface Runs {
   /** `refused`: this attempt started nothing. */
   start(spec: JsonObject, call: ApplyCall): Promise<Started | Refused | Unknown>;
@@ -43,7 +43,7 @@ function operatorOf({ type, specSchema }: Pick<Adapter, "type" | "specSchema">, 
       const answer = wrongIn(specSchema, spec) ?? (await runs.start(spec, call));
       if (answer.kind === "started") return answer;
       if (answer.kind === "unknown") return unknown(answer.says);
-      // A refusal of this attempt says nothing about the earlier one.
+      // A refusal of this attempt does not show whether the earlier one started.
       return call.isRepeat
         ? unknown(`${answer.says} An earlier attempt may have started a run.`)
         : refused(answer.says);

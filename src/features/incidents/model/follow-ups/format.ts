@@ -60,7 +60,7 @@ export function ownerMessage(
 export function ticketDraft(placed: IncidentFollowUp, config: IncidentsConfig): TicketDraft {
   const { incident, followUp } = placed;
   const id = followUpId(placed);
-  // The time tells apart the incidents of two bots that share a project.
+  // The time distinguishes the incidents of two bots that share a project.
   const marker = `cs${incident.id.replace("-", "")}n${followUp.number}t${incident.declaredAt.toString(36)}`;
   if (incident.isPrivate) return { marker, title: `${drillMark(incident)}Follow-up ${id}`, lines: [id] };
   return {

@@ -1,4 +1,4 @@
-// Decides from one look at a metric and the pods whether an incident's service has recovered, or fails again.
+// Decides from one sample of a metric and the pods whether an incident's service has recovered, or is failing again.
 
 import type { PodsSeen } from "../../../../core/messages/message.ts";
 import type { ImpactMetric, MeasuredImpact } from "../../../../core/records/incident-impact.ts";
@@ -7,16 +7,16 @@ import type { MetricReading } from "./metric.ts";
 
 export interface Look {
   readonly at: number;
-  /** null if no metric has shown the trouble. */
+  /** null if no metric has shown the problem. */
   readonly reading: MetricReading | null;
   readonly pods: PodsSeen | null;
 }
 
 export interface Judged {
-  /** undefined as long as no trouble was seen. */
+  /** undefined until a problem has been seen. */
   readonly measured: MeasuredImpact | undefined;
   readonly news?: "recovery" | "relapse";
-  /** When there will be news if nothing changes. */
+  /** When the verdict will change if the readings don't. */
   readonly dueAt?: number;
 }
 

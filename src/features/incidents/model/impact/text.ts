@@ -1,4 +1,4 @@
-// Words an incident's measured impact: the present figure, and the worst one as past.
+// Describes an incident's measured impact: the current figure, and the worst one in the past tense.
 
 import type { Message, PodsSeen } from "../../../../core/messages/message.ts";
 import { bold, message, person, time } from "../../../../core/messages/message.ts";

@@ -6,14 +6,17 @@ import type { MadeChange, ReportedRequest } from "./facts.ts";
 
 export type ReportedChange = ReportedRequest & { readonly change: MadeChange };
 
-/** What was changed before the incident was reopened did not fix it. */
+/** A change from before the incident was reopened did not fix it. */
 export function changesIn(deeds: readonly ReportedRequest[], { openedAt }: Incident): readonly ReportedChange[] {
   return deeds
     .filter((deed): deed is ReportedChange => deed.change !== undefined && deed.change.at >= openedAt)
     .toSorted((a, b) => a.change.at - b.change.at);
 }
 
-/** The last change before the trouble ended, by the plot or else by people's word. One of the service itself comes first. */
+/**
+ * Returns the last change before the problem ended, according to the plot or else to people. A change of the service
+ * itself is preferred.
+ */
 export function fixAmong(
   deeds: readonly ReportedRequest[],
   incident: Incident,

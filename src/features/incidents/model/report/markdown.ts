@@ -21,7 +21,10 @@ export interface Section {
   readonly lines: readonly ReportLine[];
 }
 
-/** CommonMark's inline markup, and GitHub's tables, strikethrough and formulas. An underscore inside a word is none. */
+/**
+ * Escapes CommonMark's inline markup, and GitHub's tables, strikethrough and formulas. An underscore inside a word is
+ * not markup.
+ */
 const escaped = (text: string): string =>
   oneLine(text, 3_000)
     // Without the space, the escaped mark would look like an assigned secret and be redacted again.

@@ -29,17 +29,17 @@ export function plotText({ title, series, unit, fromMs, untilMs, moments }: Pict
 /** After reopening, only a later recovery counts. */
 export function recoveryOver(picture: Picture | undefined, incident: Incident): Recovery {
   const { startedAt, declaredAt, openedAt, mitigatedAt, endedAt, measured } = incident;
-  // The time that the channel was told.
+  // Use the recovery time that was posted in the channel.
   if (picture !== undefined && measured?.metric && measured.recoveredAt !== null) return { at: measured.recoveredAt };
   const found = picture === undefined ? "unseen" : recoveryIn(picture, startedAt);
-  // A plot that was read earlier says nothing about the incident's end.
+  // A plot that was read earlier does not show the incident's end.
   if (found === "not-yet") return (picture?.untilMs ?? 0) >= (mitigatedAt ?? endedAt ?? 0) ? found : "unseen";
   return found !== "unseen" && openedAt > declaredAt && found.at < openedAt ? "unseen" : found;
 }
 
 /**
- * Cuts the plot shortly after the incident's end, since metrics are read until now, which may be much later. Beside its
- * releases it marks the changes, the fix among them, and the recovery.
+ * Cuts the plot shortly after the incident's end, because metrics are read up to now, which may be much later. It marks
+ * the releases, the changes including the fix, and the recovery.
  */
 export function overIncident(whole: Picture, { incident, deeds }: Pick<ReportFacts, "incident" | "deeds">): Picture {
   const { mitigatedAt, endedAt } = incident;

@@ -12,17 +12,17 @@ export const formats = {
 export type Format = keyof typeof formats;
 
 export interface CheckResult {
-  /** From the check's definition, never from what it found. */
+  /** Taken from the check's definition, never from its findings. */
   readonly name: string;
   readonly outcome: "passed" | "warned" | "failed";
-  /** Such as "3 rows" or "skipped". Our own words and numbers only. */
+  /** Such as "3 rows" or "skipped". It holds only the bot's own words and numbers. */
   readonly detail: string;
 }
 
 export interface Report {
   readonly format: Format;
   readonly checks: readonly CheckResult[];
-  /** When the tool made it, in ms; null where it does not say. */
+  /** When the tool created it, in ms. null if the tool does not report that. */
   readonly at: number | null;
   /** A sentence on why the checks are incomplete or unreliable, or null. */
   readonly trouble: string | null;

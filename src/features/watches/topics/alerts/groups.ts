@@ -1,4 +1,4 @@
-// Groups alerts by name and workload, and tells what a group is about and whether another message says it already.
+// Groups alerts by name and workload, and finds a group's subject and whether another message already covers it.
 import { reportsNoTrouble } from "../../../../core/alerts/fired-alert.ts";
 import { isClusterObject } from "../../../../core/alerts/subject.ts";
 import { type FiredAlert, fingerprintOf } from "../../../../core/records/alert.ts";

@@ -1,4 +1,4 @@
-// The topic `alerts`: an alert that is no incident, in one message for each name and workload.
+// The topic `alerts`: posts alerts that are not incidents, in one message for each name and workload.
 import { listAt } from "../../../../core/json/json.ts";
 import type { SignalServer } from "../../../../core/ports/systems.ts";
 import type { Notice } from "../../../../core/records/watch.ts";
@@ -14,7 +14,7 @@ import { groupMessage, titleOf } from "./render.ts";
 
 /** The `data` of a notice. */
 type Memory = {
-  /** As it was at first: it may hold a value that changes with every evaluation. */
+  /** The first summary is kept, because it may hold a value that changes with every evaluation. */
   readonly summary: string;
   /** The servers that have listed it, each with the start of its process then. */
   readonly listedBy: Readonly<Record<string, number | null>>;
@@ -22,7 +22,7 @@ type Memory = {
 
 interface Answer {
   readonly server: SignalServer;
-  /** null: it did not answer, or the policy does not let the account ask it. */
+  /** null if the server did not answer, or the policy does not let the account query it. */
   readonly listing: Listing | null;
 }
 
@@ -57,7 +57,7 @@ export const alertsTopic: OpenTopic = ({ handling: { deps }, signal, checkAll })
   };
 };
 
-/** Decided as the verb `alerts` is. */
+/** The policy decides this like the verb `alerts`. */
 function mayAsk(deps: Deps, { account }: TopicContext, { system, clusters, name }: SignalServer): boolean {
   const places = (clusters.length === 0 ? [null] : clusters).map(
     (cluster) => ({ kind: "system", system, cluster }) as const,
@@ -71,7 +71,7 @@ async function check(deps: Deps, context: TopicContext, answers: readonly Answer
   const groups = groupsOf(listed.filter(({ alert }) => namespaces?.includes(alert.namespace ?? "") ?? true));
   const open = new Map(context.notices.filter(({ state }) => state === "open").map((one) => [one.key, one]));
   const keys = new Set(groups.map(({ key }) => key));
-  // Such an alert fires for some minutes after its problem is over, and is no news then either.
+  // Such an alert keeps firing for a few minutes after its problem is over, and is not posted then either.
   const explained = new Set(listAt(context.state).filter((key) => keys.has(String(key)) || !isSettled(answers)));
   const times = [now + askEveryMs];
   const shown: Group[] = [];
@@ -135,7 +135,7 @@ function observe(context: TopicContext, group: Group, { answers, before, plots }
   const { key, first } = group;
   const memory = before?.data as Memory | undefined;
   const own = answers.filter(({ listing }) => listing?.alerts.get(name)?.some((one) => group.all.includes(one)));
-  // An alert that was only missing from the list comes back with its old start, which is before the end that was told.
+  // An alert that was only missing from the list returns with its old start, which is before the reported end.
   const endedAt = notices.find((one) => one.key === key)?.endedAt ?? 0;
   const since = before?.since ?? Math.max(endedAt, Math.min(now, first.alert.since));
   const data: Memory = {
@@ -153,12 +153,15 @@ function observe(context: TopicContext, group: Group, { answers, before, plots }
     // Its name stays the same, so the outbox shares it once.
     plots: plots ?? before?.message?.attachments ?? [],
   });
-  // Further objects join an open message until they are many. After its end, another object is another matter.
+  // Further objects join an open message until they are many. After it has ended, another object gets a new message.
   const impact = { ...impactOf(group), isRefined: before !== undefined };
   return { key, state: "open", since, title: titleOf(group), about: aboutOf(group, name), message, data, impact };
 }
 
-/** Only a server that has listed an alert can say that it ended. If those are no longer configured, the others must. */
+/**
+ * Only a server that has listed an alert can confirm its end. If none of those is configured any more, the other
+ * servers must.
+ */
 function listers({ data }: Notice, answers: readonly Answer[]): readonly Answer[] {
   const own = answers.filter(({ server }) => Object.hasOwn((data as Memory).listedBy, server.key));
   return own.length > 0 ? own : answers;

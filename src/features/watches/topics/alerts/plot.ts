@@ -10,7 +10,7 @@ import type { Group } from "./groups.ts";
 import { labelValues, titleOf } from "./render.ts";
 
 const maxObjects = 8;
-/** Whoever can send an alert writes its query. It must not be read as a flag, or as a named query with a target. */
+/** Anyone who can send an alert controls its query. It must not be parsed as a flag, or as a named query with a target. */
 const isPlainQuery = (query: string): boolean => !/--|[\p{Cc}‐-―−]|^[a-z]+\s+[\w./:-]+$/u.test(query);
 
 export async function plotOf(deps: Deps, context: TopicContext, group: Group): Promise<readonly Attachment[]> {

@@ -17,7 +17,7 @@ export interface Listing {
   readonly askedAt: number;
   /** By cluster. An alert of an unknown cluster is in none. */
   readonly alerts: ReadonlyMap<string | null, readonly PolledAlert[]>;
-  /** When the server's process started; null if it did not say. */
+  /** When the server's process started, or null if it did not report that. */
   readonly startedAt: number | null;
 }
 
@@ -30,7 +30,7 @@ const afterDeliveryMs = 2_000;
 const maxDelivered = 50_000;
 
 interface Polled {
-  /** null: it did not answer. */
+  /** null if the server did not answer. */
   listing: Promise<Listing | null>;
   askedAt: number;
   readonly wakeup: Wakeup;
@@ -105,7 +105,7 @@ export class AlertPoller {
       const source = alertSources(this.#deps).find((one) => one.key === key);
       const listed = await source?.list();
       if (source === undefined || listed === undefined || isRefusal(listed)) return null;
-      // After the list: if a restart came in between, the list counts as that of the new process.
+      // Read this after the list, so that a restart in between makes the list count as the new process's.
       const startedAt = await source.startedAt();
       const alerts = listed.map((one) => ({
         ...one,

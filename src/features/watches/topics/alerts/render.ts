@@ -89,7 +89,7 @@ export function labelValues(alerts: readonly PolledAlert[]): ReadonlyMap<string,
   return new Map(shared.map((label) => [label, [...new Set(each.map((one) => one[label] ?? ""))].sort()]));
 }
 
-/** Matches these alerts, and none of another workload. "" where that can't be said. */
+/** Returns matchers for these alerts and no other workload's, or "" if there are none. */
 function matchersOf(alerts: readonly PolledAlert[]): string {
   const values = labelValues(alerts);
   const workload = alerts[0]?.alert.workload ?? null;

@@ -18,7 +18,7 @@ const maxFixes = 2;
 export function diagnoseCommand({ kind, source, runs }: Series, { run }: Failure): string | null {
   const { ref } = runs.find(({ name }) => name === run)?.live ?? source;
   if (kind === "validation" || !["batch", "sparkoperator.k8s.io"].includes(ref.kind.group)) return null;
-  // Asked about the schedule, it would explain another run.
+  // Given the schedule, `diagnose` would explain another run.
   return run !== "" && ref.name !== run ? null : `diagnose ${typedName(ref)}`;
 }
 

@@ -18,7 +18,7 @@ export interface Family {
   read(list: Lister): Promise<readonly Series[]>;
 }
 
-/** Runs come first: a schedule records the success of one that is deleted in between. */
+/** Lists the runs first, because a schedule records the success of a run that is deleted in between. */
 const inTurn =
   (runs: string, sources: string, seriesOf: (sources: Listed["items"], runs: Listed["items"]) => readonly Series[]) =>
   async (list: Lister): Promise<readonly Series[]> => {

@@ -11,7 +11,7 @@ const veleroEveryMs = 10_000;
 /** How old the answer of a shared read may be. */
 const sharedForMs = 1_000;
 
-/** What is listed together. A null namespace is all of them. */
+/** One scope to list. A null namespace means all namespaces. */
 interface Place {
   readonly family: Family;
   readonly namespace: string | null;
@@ -25,7 +25,7 @@ type ObservedIn = Observed & Pick<Place, "namespace">;
 const idOf = ({ family, namespace }: Place): string => `${family.name} ${namespace}`;
 
 export const jobsTopic: OpenTopic = ({ handling: { deps } }) => {
-  // By a channel's first watch, so that they go with it.
+  // Keyed by a channel's first watch, so that they are removed with it.
   const timers = new WeakMap<ActiveWatch, Timers>();
   return {
     name: "jobs",

@@ -6,7 +6,7 @@ import { hasEnded, type Run, type Timetable } from "./series.ts";
 export interface Due {
   /** The time of the next start. */
   readonly at: number;
-  /** From then on it counts as missed. */
+  /** From this time on, the start counts as missed. */
   readonly lateAt: number;
   /** The unfinished run that keeps it from starting. */
   readonly blockedBy: Run | null;

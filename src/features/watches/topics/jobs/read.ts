@@ -6,7 +6,7 @@ import { type Family, velero } from "./families.ts";
 import type { Series } from "./series.ts";
 
 export interface Found {
-  /** Only of namespaces that were read whole: without its runs, a schedule would look late. */
+  /** Covers only namespaces that were read completely, because a schedule would look late without its runs. */
   readonly series: readonly Series[];
   readonly isWhole: (namespace: string) => boolean;
   /** Something failed that may work later. Missing rights do not count. */

@@ -41,7 +41,7 @@ export interface Series {
   /** `CronJob`, `Backup` */
   readonly noun: string;
   readonly name: string;
-  /** What starts the runs. Where nothing does, the newest run. */
+  /** The object that starts the runs, or the newest run if there is none. */
   readonly source: Live;
   /** The object to run it again from; null if there is none. */
   readonly start: ObjectRef | null;
@@ -53,7 +53,7 @@ export interface Series {
   readonly isSuspended: boolean;
   /** A sentence that says why it fails, whatever its runs do. */
   readonly trouble: string | null;
-  /** Nothing starts its runs, so an old failure is no news. */
+  /** Nothing starts its runs, so an old failure is not reported. */
   readonly isUnscheduled: boolean;
   /** A controller deletes its source after some time, which fixes nothing. */
   readonly expires: boolean;

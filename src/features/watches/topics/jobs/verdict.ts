@@ -6,7 +6,7 @@ import type { Run, Series } from "./series.ts";
 /** The newest thing that went wrong. */
 export type Failure = {
   readonly kind: "failed" | "waiting" | "missed" | "blocked" | "trouble";
-  /** Its place among the runs. Only a success with a later one ends it. */
+  /** Its position among the runs. Only a later success ends the failure. */
   readonly order: string;
   readonly at: number;
   /** The name of the run; "" if there is none. */
@@ -14,7 +14,7 @@ export type Failure = {
   readonly says: string;
 };
 
-/** What has gone wrong since the last success. */
+/** The failures since the last success. */
 export type Streak = {
   readonly since: number;
   readonly last: Failure;
@@ -24,7 +24,7 @@ export type Streak = {
 };
 
 export interface Verdict {
-  /** null: all is well. */
+  /** null if nothing is wrong. */
   readonly streak: Streak | null;
   /** When the verdict may change although no object does. */
   readonly againAt: number | null;
@@ -38,7 +38,7 @@ const orderOf = ({ startedAt, endedAt, name }: Run): string => orderAt(startedAt
 const newest = (orders: readonly string[]): string => orders.reduce((a, b) => (b > a ? b : a), "");
 
 export interface Known {
-  /** That of its open notice. */
+  /** The streak of its open notice. */
   readonly streak: Streak | null;
   /** The order up to which failures are over, even if the run that succeeded is deleted before them. */
   readonly overUntil: string;
@@ -82,7 +82,7 @@ export function judge(series: Series, { streak: known, overUntil, stuck }: Known
 
 function lastSuccessOf({ runs, succeededAt }: Series): string {
   const succeeded = runs.filter(({ outcome }) => outcome === "succeeded");
-  // The status has only the end. Where the run is still there, its start tells better whether it came after a failure.
+  // The status has only the end time. If the run still exists, its start shows better whether it came after a failure.
   const isListed = succeededAt === 0 || succeeded.some(({ endedAt }) => endedAt === succeededAt);
   return newest([...succeeded.map(orderOf), isListed ? "" : orderAt(succeededAt, succeededAt)]);
 }
@@ -91,7 +91,7 @@ function failureOf(run: Run, kind: Failure["kind"]): Failure {
   return { kind, order: orderOf(run), at: run.endedAt ?? run.startedAt, run: run.name, says: run.says };
 }
 
-/** It has no order, so it ends with the trouble and needs no success. */
+/** This failure has no order, so it ends when the problem does, without a successful run. */
 function troubleOf({ trouble }: Series, known: Streak | null, now: number): Failure | null {
   return trouble === null ? null : { kind: "trouble", order: "", at: known?.since ?? now, run: "", says: trouble };
 }

@@ -1,4 +1,4 @@
-// Decides which outside changes a channel hears of as a release, so that one write is one message.
+// Decides which outside changes are posted as a release, so that one write causes one message.
 import { at, mapAt } from "../../../../core/json/json.ts";
 import type { WatchTopic } from "../../../../core/records/watch.ts";
 import { type Look, loggedChanges, mayUse, nameOf, readAs, watchedSince } from "../releases/look.ts";

@@ -39,7 +39,8 @@ async function check(look: Look, explained: WeakSet<RecentChange>): Promise<Topi
     tallies.filter((one) => "objects" in one),
   );
   const latest = new Map(stored.map((one) => [nameOf(one), one]));
-  // The state has the tallies that also count what was posted as a release or with its namespace. They decide what the audit log gets.
+  // The state holds the tallies that also count changes posted as a release or with their namespace. They decide what
+  // is audited.
   const wholes = new Map(((look.state ?? []) as readonly Tally[]).map((one) => [nameOf(one), one]));
   const observations = new Map<string, Observation>();
   let againAt = Number.POSITIVE_INFINITY;

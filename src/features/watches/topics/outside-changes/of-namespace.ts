@@ -10,7 +10,7 @@ import type { Observation } from "../../topic.ts";
 import { type Look, locate } from "../releases/look.ts";
 import type { Write } from "./is-outside.ts";
 
-/** What a notice stores. */
+/** The data that a notice stores. */
 export type NamespaceTally = {
   readonly kind: "Namespace";
   readonly name: string;
@@ -39,7 +39,7 @@ export class NamespaceChanges {
     );
   }
 
-  /** Returns the message of its namespace; null if the change stands alone. */
+  /** Returns the message of the change's namespace, or null if the change is reported separately. */
   async add(change: Write): Promise<Observation | null> {
     const { what, namespace: name, at } = change;
     if ((what !== "created" && what !== "deleted") || !(await this.#isWithNamespace(change))) return null;
@@ -70,7 +70,7 @@ export class NamespaceChanges {
     if (what === "created")
       return at - born < togetherMs && this.#look.watches.some(({ since }) => since < born + 1_000);
     const deleted = Date.parse(textAt(namespace, "metadata", "deletionTimestamp"));
-    // One that is younger than the deletion was made again since.
+    // A namespace that is newer than the deletion was created again.
     return deleted <= at + clockSkewMs || born > at - 1_000;
   }
 }

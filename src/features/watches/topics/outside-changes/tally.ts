@@ -1,4 +1,4 @@
-// Sums up the outside changes of one object within a while, and renders them for the channel and the audit log.
+// Sums up the outside changes of one object over a short period, and renders them for the channel and the audit log.
 import { textAt } from "../../../../core/json/json.ts";
 import { bold, code, type Message, message, type Piece, type Text, time } from "../../../../core/messages/message.ts";
 import type { ChangedObject } from "../../../../core/ports/recent-changes.ts";
@@ -8,7 +8,7 @@ import { oneLine } from "../../../../core/text/one-line.ts";
 import { visible } from "../../../../core/text/visible.ts";
 import type { Write } from "./is-outside.ts";
 
-/** What a notice stores. */
+/** The data that a notice stores. */
 export type Tally = { readonly [K in keyof ChangedObject]: string } & {
   readonly what: string;
   readonly times: number;
@@ -21,7 +21,7 @@ export type Tally = { readonly [K in keyof ChangedObject]: string } & {
   readonly managers: readonly string[];
   /** The one value that is shown. */
   readonly replicas: { readonly from: string; readonly to: string } | null;
-  /** Of the last write, to tell the next one from it after a restart. */
+  /** The last write's version, to recognise a new write after a restart. */
   readonly version: number;
   readonly writtenAt: number;
   /** Names the last write that brought something new. Mere repeats get no audit record. */

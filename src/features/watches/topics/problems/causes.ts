@@ -15,7 +15,7 @@ export interface Cause {
   readonly since: number | null;
   /** null also where several workloads share a cause that is none of them, such as a Secret. */
   readonly release: BlamedRelease | null;
-  /** What to diagnose to see more. */
+  /** The target to pass to `diagnose` for more detail. */
   readonly target: string;
 }
 

@@ -7,9 +7,9 @@ import type { TopicContext } from "../../topic.ts";
 import type { Trouble } from "./namespace-health.ts";
 
 export interface Diagnosed {
-  /** When it was asked for. */
+  /** When the diagnosis was requested. */
   readonly at: number;
-  /** null: it was refused. */
+  /** null if the diagnosis was refused. */
   readonly problems: readonly DiagnosedProblem[] | null;
 }
 

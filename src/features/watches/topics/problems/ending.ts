@@ -14,8 +14,8 @@ interface Observing {
 const surelyOverMs = 2 * minuteMs;
 
 /**
- * null unless all its workloads are seen to be well, or to fail from another cause that has a notice.
- * `explained` is null while a diagnosis still names its root.
+ * Returns null unless all its workloads are healthy, or fail from another cause that has a notice. `explained` is null
+ * while a diagnosis still names its root.
  */
 export function endOf({ watched, now }: Observing, { root, workloads }: Known, explained: ReadonlySet<string> | null) {
   const left = workloads.filter((key) => key === root || explained?.has(key) !== true).map((key) => watched.get(key));

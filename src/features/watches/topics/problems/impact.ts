@@ -1,4 +1,4 @@
-// Says how bad a cause is, so that the notices can tell news from what the channel knows.
+// Rates how bad a cause is, so that the notices can tell a new problem from one that the channel knows.
 import type { Impact } from "../../topic.ts";
 import type { Cause } from "./causes.ts";
 import type { Watched } from "./look.ts";

@@ -23,7 +23,7 @@ const workloadKinds: Readonly<Record<string, string>> = {
 /** What one channel last saw of a cluster. */
 interface Memory {
   readonly startedAt: number;
-  /** By namespace; only those with something to tell or to wait for. */
+  /** By namespace. Holds only those with something to report or to wait for. */
   readonly views: Map<string, View>;
   /** By workload. */
   readonly covered: Map<string, boolean>;
@@ -90,7 +90,7 @@ const unwatched: Watched = {
 
 const newMemory = (startedAt: number): Memory => ({ startedAt, views: new Map(), covered: new Map() });
 
-/** In a namespace where all is well, a change that leaves its object healthy needs no look. */
+/** In a healthy namespace, a change that leaves its object healthy needs no check. */
 function mayBeUnwell({ resource, isRemoved }: Change, object: KubeObject): boolean {
   if (resource === rolloutResource) return true;
   if (isRemoved) return false;
@@ -114,7 +114,7 @@ function cachedCovers({ covers, changed }: TopicContext, { covered }: Memory): (
   };
 }
 
-/** A notice is over only by a look of this moment, so the namespaces of workloads that have recovered are among them. */
+/** Only a fresh check can end a notice, so this includes the namespaces of recovered workloads. */
 async function namespacesToCheck(context: TopicContext, { views }: Memory, awaited: ReadonlySet<string>) {
   const { changed, namespaces, now } = context;
   const isDue = ({ againAt, workloads }: View): boolean =>

@@ -1,4 +1,4 @@
-// Looks at one namespace for one channel: at the caches first, and with `diagnose` where they show something new.
+// Checks one namespace for one channel: first in the caches, and with `diagnose` if they show something new.
 import { mapConcurrently } from "../../../../core/async/map-concurrently.ts";
 import type { BlamedRelease } from "../../../../core/messages/message.ts";
 import type { Clock } from "../../../../core/ports/clock.ts";
@@ -15,9 +15,9 @@ import { targetOf, workloadAt, workloadKey } from "./workload-key.ts";
 /** A workload that is watched, and that has failed lately or is in an open notice. */
 export interface Watched {
   readonly trouble: Trouble | null;
-  /** null if it is unwell, or if that can't be seen. */
+  /** null if it is unhealthy, or if its health is unknown. */
   readonly wellSince: number | null;
-  /** It is well, and the release that made it fail has been replaced. */
+  /** It is healthy, and the release that made it fail has been replaced. */
   readonly isFixed: boolean;
   /** It does not fail any more because it does not run. */
   readonly off: SwitchedOff | null;
@@ -97,7 +97,7 @@ async function watchedIn(looking: Looking, seen: Overview): Promise<readonly Fou
   const isWhole = context.watches.some(
     ({ scope }) => scope.workload === undefined && (scope.namespace ?? namespace) === namespace,
   );
-  // Taken at once: another channel's look may change the health while this one waits.
+  // Copy it now, because another channel's check may change the health while this one waits.
   const all = keys.map((key) => {
     const own = key.slice(prefix.length);
     const deployment = health.rollouts?.find(({ workload }) => workload === own)?.deployment ?? null;
@@ -113,7 +113,7 @@ async function watchedIn(looking: Looking, seen: Overview): Promise<readonly Fou
     const isFixed = release !== undefined && (await isReplaced(context.cluster, release));
     const off =
       one.wellSince !== null && awaited.has(one.key) ? await switchedOff(context.cluster, seen, one.key) : null;
-    // One that lost its label is followed to the end of its notice, and begins no other.
+    // A workload that lost its label is followed until its notice ends, and opens no new one.
     return [{ ...one, trouble: isCovered || alias !== null ? one.trouble : null, isFixed, off, alias, target }];
   });
   return found.flat();

@@ -21,7 +21,7 @@ export function describe(
   since: number,
 ): { readonly title: string; readonly message: Message } {
   const [first] = cause.problems;
-  // A sentence about pods does not say whose they are.
+  // A sentence about pods does not name their workload.
   const isElsewhere = !workloads.includes(cause.root) && first.workloads.some((one) => workloadKey(one) === cause.root);
   const whose = isElsewhere ? `In ${shortName(cause.root)}: ` : "";
   const main = workloads.includes(cause.root) ? cause.root : workloads.length === 1 ? workloads[0] : undefined;

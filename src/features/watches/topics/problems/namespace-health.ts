@@ -13,7 +13,7 @@ import { lastingMs } from "../../topic.ts";
 export interface Trouble {
   /** When it began. */
   readonly since: number;
-  /** null while it has a sign, however young. */
+  /** null while it has a sign of trouble, however recent. */
   readonly wellSince: number | null;
   /** Since when it has had a sign that is worth a diagnosis, without a break; null if it has none now. */
   readonly failingSince: number | null;
@@ -49,7 +49,7 @@ export class NamespaceHealth {
   /** Since when the caches have been current. */
   #liveSince: number | null = null;
 
-  /** By `Deployment/checkout`. Has those that recovered lately too. */
+  /** Keyed like `Deployment/checkout`. It includes recently recovered workloads. */
   get troubles(): ReadonlyMap<string, Trouble> {
     return this.#troubles;
   }
@@ -58,7 +58,7 @@ export class NamespaceHealth {
     return [...this.#troubles.values()].some(({ wellSince }) => wellSince === null);
   }
 
-  /** null if it is unwell, or if that can't be seen. A workload that was deleted is not unwell. */
+  /** null if it is unhealthy, or if its health is unknown. A deleted workload does not count as unhealthy. */
   wellSince(workload: string): number | null {
     if (this.#liveSince === null || !this.#isVisible(workload)) return null;
     const trouble = this.#troubles.get(workload);

@@ -14,7 +14,7 @@ import { workloadAt, workloadKey } from "./workload-key.ts";
 
 /** Workloads fail for a while after their cause is gone: the kubelet waits up to five minutes before it tries again. */
 const recoveryMs = { one: minuteMs, several: 6 * minuteMs };
-/** What began this shortly before a cause went is no part of that recovery. */
+/** A problem that began this shortly before a cause ended is not part of that recovery. */
 const freshMs = 30_000;
 /** A deeper cause began before its effects. Clocks differ, and events come late. */
 const sameOnsetMs = 2 * minuteMs;
@@ -117,7 +117,7 @@ function beginOf({ notices, watched, now }: Observing, cause: Cause): Pick<Notic
   )
     return { key: `${root} release ${release.revision}`, since: Math.min(now, Math.max(release.at, since ?? 0)) };
   const seenSince = Math.min(now, ...failing.map((key) => watched.get(key)?.trouble?.since ?? now));
-  // The events that date a cause also tell of its earlier times.
+  // The events that date a cause also cover its earlier occurrences.
   const began = since !== null && since >= (before?.endedAt ?? 0) ? Math.min(since, now) : seenSince;
   const isTaken = notices.some(({ key, state }) => key === root && state === "open");
   return { key: before?.key ?? (isTaken ? `${root} ${began}` : root), since: began };

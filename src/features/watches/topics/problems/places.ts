@@ -41,7 +41,7 @@ export class Place {
   }
 }
 
-/** null: no answer. Where they may not be listed, their pods speak for them. */
+/** Returns null if the cluster did not answer. If Rollouts may not be listed, their pods are used instead. */
 async function rolloutsIn(cluster: Cluster, namespace: string): Promise<readonly RolloutRow[] | null> {
   const kinds = await cluster.kinds();
   if (isRefusal(kinds)) return null;
@@ -65,12 +65,12 @@ export class Places {
     return place;
   }
 
-  /** Of every account. */
+  /** Covers every account. */
   all(cluster: string, namespace: string): readonly Place[] {
     return [...(this.#places.get(`${cluster} ${namespace}`)?.values() ?? [])];
   }
 
-  /** Namespaces come and go, as those of previews do. */
+  /** Removes old entries, because namespaces such as previews come and go. */
   prune(now: number): void {
     if (now - this.#prunedAt < hourMs) return;
     this.#prunedAt = now;

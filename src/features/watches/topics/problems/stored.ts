@@ -1,4 +1,4 @@
-// What a notice of the topic `problems` stores.
+// The data that a notice of the topic `problems` stores.
 import { at, listAt, textAt } from "../../../../core/json/json.ts";
 import type { BlamedRelease } from "../../../../core/messages/message.ts";
 import type { Notice } from "../../../../core/records/watch.ts";
@@ -6,7 +6,7 @@ import type { Notice } from "../../../../core/records/watch.ts";
 /** A notice keeps its key when its cause is refined, so the root is stored beside it. */
 export type Stored = {
   readonly root: string;
-  /** All that it has taken down. It is over when they are well. */
+  /** All workloads that it has affected. The notice ends when they are healthy. */
   readonly workloads: readonly string[];
   /** When its root was first missing from a diagnosis that still found its workloads failing. */
   readonly outlivedAt: number | null;

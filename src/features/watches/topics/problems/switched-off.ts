@@ -10,7 +10,7 @@ export type SwitchedOff = "scaled to 0" | "deleted";
 
 const cachedKinds: readonly string[] = ["Deployment", "StatefulSet", "DaemonSet"];
 
-/** null: it is meant to run, or that can't be seen. */
+/** Returns null if the workload is meant to run, or if that is unknown. */
 export async function switchedOff(cluster: Cluster, seen: Overview, key: string): Promise<SwitchedOff | null> {
   const named = workloadAt(key);
   const row = seen.workloads.find(({ object }) => object.kind.kind === named.kind && object.name === named.name);

@@ -20,7 +20,7 @@ interface Made {
   readonly since: number;
 }
 
-/** Argo CD's operations name the bot's requester behind this. */
+/** In Argo CD's operations, the bot's requester follows this prefix. */
 const argoPrefix = `${fieldManager}:`;
 
 export async function authorOf(look: Look, made: Made): Promise<Author> {
@@ -36,14 +36,14 @@ export async function authorOf(look: Look, made: Made): Promise<Author> {
   return { name: appKindOfManager(name) === null ? name : "", request: null };
 }
 
-/** Asked before each edit, since a request can join a private incident later. */
+/** Called before each edit, because a request can join a private incident later. */
 export async function withoutPrivate({ deps }: Look, author: Author): Promise<Author> {
   const request = author.request === null ? null : await deps.store.requests.get(author.request.id as RequestId);
   const isPrivate = request !== null && (await privateIncidentOf(deps.store, request)) !== null;
   return isPrivate ? { name: fieldManager, request: null } : author;
 }
 
-/** The annotation on an object outlives its request, so only the stored request and its time tell. */
+/** An object's annotation outlives its request, so only the stored request and its time are reliable. */
 async function requestOf(look: Look, { subject, sync, revision, since }: Made): Promise<Request | null> {
   const running = async (object: Locator | null) => (object === null ? [] : await requestsAt(look, object, since));
   if (subject.kind === "Helm") {

@@ -5,7 +5,7 @@ import { type Look, readAs } from "./look.ts";
 import { nextPart } from "./progress.ts";
 import { isOpen, type Part, type Release, stateOf } from "./release.ts";
 
-/** What can't be read stays as it was. */
+/** Anything that can't be read keeps its previous state. */
 export async function follow(look: Look, ledger: Ledger, release: Release): Promise<Release> {
   const parts: Part[] = [];
   for (const part of release.parts) parts.push(isOpen(part) ? await followPart(look, part) : part);

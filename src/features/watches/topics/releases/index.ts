@@ -13,12 +13,12 @@ import { findNewRevisions } from "./new-revisions.ts";
 import { completeAt, isOpen, type Release, type Subject } from "./release.ts";
 import { releaseMessage, releaseTitle } from "./render.ts";
 
-/** Mere progress is shown at most this often. */
+/** Progress alone is shown at most this often. */
 const editEveryMs = 20_000;
 
 export const openReleases: OpenTopic = ({ handling: { deps } }) => {
   const apps = new AppIndex();
-  /** By channel and account. Other watches may cover other objects, so it is begun again with them. */
+  /** By channel and account. It is reset when the watches change, because other watches may cover other objects. */
   const settled = new Map<string, WeakSet<RecentChange>>();
   return {
     name: "releases",
@@ -71,7 +71,7 @@ async function check(look: Look, apps: AppIndex, settled: WeakSet<RecentChange>)
   return { observations, ...(againAt.length === 0 ? {} : { againAt: Math.min(...againAt) }) };
 }
 
-/** When the first watch of the whole namespace began. One of a workload or label hears only of syncs that roll those. */
+/** When the first watch of the whole namespace began. A watch of a workload or label reports only the syncs that roll those. */
 function wholeSince({ watches }: Look, namespace: string): number {
   const whole = watches.filter(({ scope }) => !scope.workload && !scope.selector);
   return Math.min(...whole.filter(({ scope }) => (scope.namespace ?? namespace) === namespace).map((one) => one.since));
@@ -104,11 +104,11 @@ function isAtRest({ changed, now }: Look, { state, shownAt, subject, parts }: Re
   return !changed.some(isOwn);
 }
 
-/** What is worth an edit at once. */
+/** The parts of a release whose change is shown at once. */
 const gistOf = ({ state, sync, parts }: Release): string =>
   JSON.stringify([state, sync?.id, sync?.to, parts.map((one) => [one.uid, one.revision, one.state === "failed"])]);
 
-/** Pods do not call a check, so a young release looks for crashes by itself. */
+/** Pod changes don't trigger a check, so a new release polls for crashes. */
 function nextLookAt(release: Release, now: number): number {
   const pollAt = now + (now - release.grewAt < 2 * minuteMs ? 5_000 : 30_000);
   return completeAt(release) > now ? Math.min(completeAt(release), pollAt) : pollAt;

@@ -1,4 +1,4 @@
-// Sorts new revisions and syncs into a channel's releases: each joins an open one, or begins one that replaces it.
+// Sorts new revisions and syncs into a channel's releases. Each joins an open release, or starts one that replaces it.
 import { minuteMs } from "../../../../core/time/duration.ts";
 import { authorOf } from "./author.ts";
 import { type Look, nameOf } from "./look.ts";
@@ -28,7 +28,7 @@ export class Ledger {
     return this.#of(subject).some(({ sync }) => sync?.id === id);
   }
 
-  /** Read once in a check. */
+  /** Read once per check. */
   async syncOf(subject: Subject): Promise<Sync | "gone" | "hidden"> {
     const known = this.#of(subject).at(-1)?.sync ?? null;
     const sync = this.#syncs.get(nameOf(subject)) ?? (await readSync(this.#look, subject, known));
@@ -48,7 +48,7 @@ export class Ledger {
     this.#releases.set(open.key, { ...open, parts, grewAt: this.#look.now });
   }
 
-  /** For a sync that may roll no workload, or has not yet. `began` is when the watch did. */
+  /** For a sync that may roll no workload, or has not yet. `began` is the watch's start time. */
   async addSync(subject: Subject, namespace: string, began: number): Promise<void> {
     const sync = await this.syncOf(subject);
     if (typeof sync === "string" || !sync.isNews || this.hasSync(subject, sync.id)) return;
@@ -66,7 +66,7 @@ export class Ledger {
     const { now } = this.#look;
     const earlier = this.#of(subject);
     const own = revision === null ? [] : [revision.part];
-    // What the previous release left unfinished decides about this one too.
+    // The parts that the previous release left unfinished also decide this release's outcome.
     const left = earlier
       .filter(isOpen)
       .flatMap(({ parts }) => parts.filter((one) => isOpen(one) && one.uid !== revision?.part.uid));
@@ -88,9 +88,9 @@ export const isSameSync = ({ subject, sync: before }: Release, sync: Sync): bool
 function joins(open: Release, { part }: NewRevision, sync: Sync | null): boolean {
   if (releasedKinds.includes(open.subject.kind)) return false;
   const own = open.parts.find(({ uid }) => uid === part.uid);
-  // One that was taken over from the previous release is older than this one.
+  // A part that was taken over from the previous release is older than this release.
   const isAgain = own !== undefined && own.since >= open.since;
   if (sync === null || open.sync === null) return !isAgain && Math.abs(part.since - open.since) < joinWithinMs;
-  // Flux takes a failed upgrade back as part of the same attempt.
+  // Flux rolls back a failed upgrade as part of the same attempt.
   return isSameSync(open, sync) && (!isAgain || open.subject.kind === "HelmRelease");
 }

@@ -1,4 +1,4 @@
-// What the topics about changes share in one check: which objects a channel watches and may see, and the change log.
+// Shared context of the topics about changes, for one check: which objects a channel watches and may see, and the change log.
 import { type JsonObject, mapAt } from "../../../../core/json/json.ts";
 import { fullName, type KubeObject, type Locator } from "../../../../core/kube/kube.ts";
 import type { ChangedObject, RecentChange } from "../../../../core/ports/recent-changes.ts";
@@ -42,7 +42,7 @@ export async function locate(
   return kind === undefined ? null : { cluster: cluster.info.name, kind, namespace, name };
 }
 
-/** Whether the policy lets the account use the read verb on this very object. */
+/** Whether the policy lets the account use the read verb on this object. */
 export const mayUse = ({ deps, account }: Look, verb: string, object: Locator): boolean =>
   mayRead(deps, account, { verb, places: [{ kind: "object", object: { ...object, uid: "" } }] });
 
@@ -69,7 +69,7 @@ export function watchedSince(watches: readonly ActiveWatch[], object: ChangedObj
   return Math.min(...covering.map(({ since }) => since));
 }
 
-/** What the account may list of the changes since the watches began, the newest first. It makes no call for objects. */
+/** Returns the changes since the watches began that the account may list, newest first. It reads no objects. */
 export async function loggedChanges(look: Look, which: { readonly writes?: true } = {}): Promise<RecentChange[]> {
   const since = Math.min(...look.watches.map((one) => one.since));
   const changes: RecentChange[] = [];

@@ -13,7 +13,7 @@ import { releasedKinds, type Subject, type Sync } from "./release.ts";
 
 const appKindNames = { argo: "Application", kustomization: "Kustomization", helmRelease: "HelmRelease" } as const;
 
-/** A new object is not yet in its app's list of objects, so the claim stands in for the proof. */
+/** A new object is not yet in its app's list of objects, so its own claim is accepted without proof. */
 export async function appOf(look: Look, claim: Claim, owned: Locator): Promise<Subject> {
   const proven = claim.namespace === null ? await provenOwner(look.cluster, claim, owned) : null;
   const { namespace, name } = proven === null || isRefusal(proven) ? claim : proven.ref;
@@ -70,7 +70,7 @@ async function helmSync(look: Look, subject: Subject, known: Sync | null): Promi
     startedAt: head.createdAt,
     by: head.manager,
     says: state === "failed" ? `Helm marked revision ${head.revision} as failed.` : "",
-    // Flux's HelmRelease stands for the revisions that its controller makes.
+    // Flux's HelmRelease represents the revisions that its controller creates.
     isNews: appKindOfManager(head.manager) === null,
   };
 }

@@ -27,12 +27,12 @@ export function nextPart(part: Part, workload: JsonObject, troubled: readonly Un
   const progress = workload.kind === "Rollout" ? ofRollout(workload) : ofWorkload(part, workload);
   if (progress.state === "healthy") return { ...part, ...progress };
   const failure = progress.state === "failed" ? progress.says : podFailure(part, troubled, now);
-  // A crashing pod runs between its crashes, so a failure stands until the revision is healthy.
+  // A crashing pod runs between its crashes, so a failure lasts until the revision is healthy.
   if (part.state === "failed") return part;
   return { ...part, ...progress, ...(failure === null ? {} : { state: "failed", says: failure }) };
 }
 
-/** The status does not say which available pods are new. Old ones are taken to be available. */
+/** The status does not show which available pods are new. Old pods are assumed to be available. */
 function countsOf({ spec, status }: JsonObject): Pick<Part, "done" | "total"> {
   const count = (field: string): number => numberAt(status, 0, field);
   const total = numberAt(spec, 1, "replicas");
@@ -65,7 +65,7 @@ function ofRollout(rollout: JsonObject): Progress {
 }
 
 const cannotStart = /^(ImagePullBackOff|InvalidImageName|ErrImageNeverPull|CreateContainer(Config)?Error)$/;
-/** One crash at the start, as while a database wakes up, is no failure. */
+/** One crash at start-up, such as while a database wakes up, is not a failure. */
 const failingRestarts = 2;
 /** A Deployment's default. A StatefulSet has no deadline of its own. */
 const deadlineMs = 10 * minuteMs;

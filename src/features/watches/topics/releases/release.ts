@@ -2,7 +2,7 @@
 
 export type ReleaseState = "rolling" | "paused" | "failed" | "healthy" | "replaced" | "deleted";
 
-/** What is released: a workload by itself, or the app or Helm release that rolls several. */
+/** The subject of a release: a single workload, or the app or Helm release that rolls several. */
 export type Subject = {
   /** A kind of workload or app, or `Helm`. */
   readonly kind: string;
@@ -14,7 +14,7 @@ export type Subject = {
 export type Part = Subject & {
   readonly uid: string;
   readonly revision: string;
-  /** How the names of its pods begin; "" if they do not tell their revision. */
+  /** The prefix of its pods' names. "" if the names don't show their revision. */
   readonly podPrefix: string;
   readonly since: number;
   /** Images. `from` is empty for a new workload, and where the earlier revision is not known. */
@@ -39,7 +39,7 @@ export type Sync = {
   readonly startedAt: number;
   /** Who started it, as the app or record says; "" if a controller did. */
   readonly by: string;
-  /** It is a release even if it rolls no workload. A self-heal, or a commit for another app, is none. */
+  /** It counts as a release even if it rolls no workload. A self-heal, or a commit for another app, does not. */
   readonly isNews: boolean;
 };
 
@@ -73,7 +73,10 @@ export const releasedKinds: readonly string[] = ["Deployment", "StatefulSet", "R
 export const isOpen = ({ state }: Pick<Release, "state">): boolean =>
   state === "rolling" || state === "paused" || state === "failed";
 
-/** A sync or upgrade writes its workloads one after another. Without its record, only time tells that it has ended. */
+/**
+ * A sync or upgrade writes its workloads one after another. Without its record, the bot waits a fixed time to call it
+ * complete.
+ */
 export function completeAt({ subject, sync, grewAt }: Release): number {
   if (releasedKinds.includes(subject.kind)) return grewAt;
   return grewAt + (sync === null ? 10_000 : 2_000);

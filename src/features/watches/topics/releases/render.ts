@@ -1,4 +1,4 @@
-// Renders a release: what it is and how it stands, its versions, its author, and for a failure the way back.
+// Renders a release: its subject, state, versions and author, and a rollback button if it failed.
 import { accountPrefix } from "../../../../core/account.ts";
 import { fieldManager } from "../../../../core/kube/kube.ts";
 import type { Button, Icon, Message, Piece, Text } from "../../../../core/messages/message.ts";
@@ -96,7 +96,7 @@ function authorText({ name, request, isOutside }: Author): Text {
   return [" · by ", userId.startsWith(accountPrefix) ? userId : personName(userId), ", request ", code(id)];
 }
 
-/** `rollback` finds the way through the workload's owner by itself. */
+/** `rollback` finds the workload's owner by itself. */
 function buttonsOf({ subject, sync, parts }: Release, cluster: string): readonly Button[] {
   const run = (label: string, value: string): Button => ({ action: "run-command", label, value });
   const failed = parts.find(({ state }) => state === "failed");
