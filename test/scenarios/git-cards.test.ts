@@ -84,8 +84,9 @@ test("cards of changes through Git", async (t) => {
     const containers = [{ name: "app", image: imageOf("flyers", "hotfix") }];
     cluster.objects.edit(where, { spec: { template: { spec: { containers } } } });
     await sendCommandUntilSettled(testEnv, ana, "history flyers", /^(?!.*hotfix)/s);
-    // No commit removes a field.
-    const manifest = `${manifestOf("flyers", "v3")}          workingDir: /srv\n`;
+    // No commit changes only the pods, because another field has the same value by an alias.
+    const shared = "      terminationGracePeriodSeconds: &n 20\n  revisionHistoryLimit: *n\n";
+    const manifest = manifestOf("flyers", "v3") + shared;
     const released = repository.push("main", { [manifestPath("flyers")]: manifest });
     cluster.objects.put({ ...testEnv.app("flyers"), operation: { sync: { revision: released.id } } });
     await testEnv.settled("flyers");

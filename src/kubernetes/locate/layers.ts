@@ -67,7 +67,15 @@ function attemptsAt<L extends Layer>(
   const override = depth === -1 ? (value ?? null) : (withValue(list, { path: path.slice(depth), value }) ?? []);
   // Once the app's own value is gone, that of a wider layer would show.
   const masksWider = value === undefined && (depth === -1 || listAt(override).length === 0);
-  const inSource = [{ path, value }, ...(masksWider ? [{ path: whole, value: override }] : [])];
+  // Without its null, a key has the value of a wider layer again.
+  const unmasks = value !== undefined && source?.isOwn === true && at(source.values, ...path) === null;
+  const wider = layers.slice(source === undefined ? 0 : layers.indexOf(source) + 1);
+  const restores = unmasks && wider.some(({ values }) => isDeepStrictEqual(at(values, ...path), value));
+  const inSource = [
+    ...(restores ? [{ path, value: undefined }] : []),
+    { path, value },
+    ...(masksWider ? [{ path: whole, value: override }] : []),
+  ];
   const isCopyable = depth === -1 || !(source?.isLocked || hasSecret(list));
   return [
     ...(source === undefined ? [] : inSource.map((assignment) => ({ layer: source, assignment }))),

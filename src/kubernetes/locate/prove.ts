@@ -1,9 +1,9 @@
 // Checks that a render has the wanted fields, and finds what else differs from the render before.
-import { listAt, textAt } from "../../core/json/json.ts";
+import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { type Comparison, isNamed } from "./compare.ts";
 import { type Difference, isInherent, unwantedDifferences } from "./consequences.ts";
-import { hasValue, pathIn, type Target, type WantedField } from "./fields.ts";
+import { hasValue, type Target, valueIn, type WantedField } from "./fields.ts";
 
 export interface Failed {
   readonly kind: "failed";
@@ -38,22 +38,22 @@ export async function checkRender(
   if (comparison === null) return doesMore("adds, removes or renames an object");
   const own = comparison.changed.find((pair) => isNamed(pair.after, target.workload));
   if (own === undefined) return misses("changes nothing that stays the same from one render to the next");
-  if (!due.every((field) => isInOrder(own, field))) return doesMore("puts it before an item that must come first");
+  if (!due.every((field) => isInOrder(own, field))) return doesMore("may put it at the wrong place in its list");
   const extras = unwantedDifferences(comparison, target).filter((one) => !isInherent(one, comparison.changed, target));
   return { kind: "checked", workload, comparison, extras };
 }
 
-/** A new item may land anywhere in its list. But init containers run in order, and `$(NAME)` sees only earlier variables. */
+/**
+ * A new item may land anywhere in its list. But `$(NAME)` sees only earlier variables, and an edit does not say when
+ * an init container must run.
+ */
 function isInOrder({ before, after }: Comparison["changed"][number], { path, value }: WantedField): boolean {
   const [key, step] = path.slice(-2);
-  if (typeof step !== "object" || value === undefined || pathIn(before, path).at(-1) !== -1) return true;
-  const indexed = pathIn(after, path);
-  const old = listAt(before, ...pathIn(before, path.slice(0, -1))).map((item) => textAt(item, "name"));
-  return listAt(after, ...indexed.slice(0, -1))
-    .slice(Number(indexed.at(-1)) + 1)
-    .every((later) => {
-      const name = textAt(later, "name");
-      const dependsOnOrder = key === "initContainers" || textAt(later, "value").includes(`$(${step.name})`);
-      return !textAt(value, "value").includes(`$(${name})`) && !(dependsOnOrder && old.includes(name));
-    });
+  if (typeof step !== "object" || value === undefined || valueIn(before, { path }) !== undefined) return true;
+  const list = { path: path.slice(0, -1) };
+  if (key === "initContainers") return listAt(valueIn(before, list)).length === 0;
+  const items = listAt(valueIn(after, list));
+  const own = items.findIndex((item) => textAt(item, "name") === step.name);
+  const refersTo = (from: Json | undefined, to: Json) => textAt(from, "value").includes(`$(${textAt(to, "name")})`);
+  return items.every((item, index) => (index < own ? !refersTo(item, value) : index === own || !refersTo(value, item)));
 }

@@ -77,8 +77,10 @@ async function changeField(
     const after = await search.render(changes);
     renders.push(after);
     if (isRefusal(after)) return misses(`fails with “${oneLine(after.message, 160)}”`);
-    const proof = await proveExactly(search.objects, after, search, due);
-    return proof.kind === "failed" ? proof : { ...proof, changes };
+    const own = await checkRender(after, async () => compare(search.objects, search.objects, after), search, due);
+    if (own.kind === "failed") return own;
+    if (own.extras[0] !== undefined) return doesMore(`also changes ${describe(own.extras[0])}`);
+    return { kind: "proved", changes, changed: own.comparison.changed, workload: own.workload };
   };
   const choice = await choose<ValuesCandidate<Layer>, Proved>(
     candidates,
@@ -97,29 +99,6 @@ async function changeField(
   const lines = [`No value of the release changes only ${field}.`, ...describeRejected(choice.rejected, placeName)];
   const failure = renders.every(isRefusal) ? renders[0] : undefined;
   return failure ?? refuse("unsupported-strategy", lines.join(" "), hint);
-}
-
-/** For values that were found earlier. null if the renders differ by the fields and nothing else; else it completes "The edit …". */
-export async function checkValues(
-  before: readonly KubeObject[],
-  after: readonly KubeObject[],
-  given: Target,
-): Promise<string | null> {
-  const fields = fieldsFor(before.find((object) => isNamed(object, given.workload)) ?? {}, given.fields);
-  const proof = await proveExactly(before, after, { ...given, fields }, fields);
-  return proof.kind === "failed" ? proof.reason : null;
-}
-
-async function proveExactly(
-  before: readonly KubeObject[],
-  after: readonly KubeObject[],
-  target: Target,
-  due: readonly WantedField[],
-): Promise<Omit<Proved, "changes"> | Failed> {
-  const own = await checkRender(after, async () => compare(before, before, after), target, due);
-  if (own.kind === "failed") return own;
-  if (own.extras[0] !== undefined) return doesMore(`also changes ${describe(own.extras[0])}`);
-  return { kind: "proved", changed: own.comparison.changed, workload: own.workload };
 }
 
 const placeName = ({ path }: ValuesCandidate<Layer>): string => oneLine(formatValuePath(path), 200);

@@ -10,8 +10,9 @@ import { likeOld } from "../../../kubernetes/locate/matches.ts";
 import type { Candidate, Input } from "./candidate.ts";
 import { helmCandidates, withParentsBases } from "./helm-layers.ts";
 import { inPlaceCandidates, isFromVariable, namesakes, objectsIn, type Written } from "./in-place.ts";
-import { imageEntries, kustomizeOverrides } from "./kustomize.ts";
+import { generatorLiterals, imageEntries, kustomizeOverrides } from "./kustomize.ts";
 import { dottedPath, jsonOf, nodeAt, textIn } from "./nodes.ts";
+import { patchCandidates } from "./patches.ts";
 import type { Search } from "./wanted.ts";
 
 export function candidatesFor(inputs: readonly Input[], goal: Goal, search: Search): readonly Candidate[] {
@@ -27,11 +28,15 @@ export function candidatesFor(inputs: readonly Input[], goal: Goal, search: Sear
     const node = nodeAt(one.node, "spec");
     return node === undefined ? [] : [{ ...one, node, prefix: [...one.prefix, "spec"] }];
   });
+  const generated = kustomizations.flatMap((one) => generatorLiterals(one, goal));
+  // A patch would hide every later edit of the app's own generator.
+  const patches = generated.some(({ tier }) => tier !== "base") ? [] : patchCandidates(inputs, kustomizations, goal);
   return [
+    ...generated,
     ...[...specs, ...kustomizations].flatMap((one) => imageEntries(one, goal)),
     ...helmCandidates(inputs, definitions, goal),
     ...inPlaceCandidates(withParentsBases(inputs), goal, search),
-    ...(isFromVariable(inputs, goal, search) ? [] : kustomizeOverrides(kustomizations, goal)),
+    ...(isFromVariable(inputs, goal, search) ? [] : [...kustomizeOverrides(kustomizations, goal), ...patches]),
   ].toSorted(byNarrowness);
 }
 

@@ -95,7 +95,11 @@ function secretSpans(documents: readonly YamlNode[], hidden: readonly string[]):
       .filter(({ path, node }) => {
         const data = path.findIndex((step) => step === "data" || step === "stringData");
         const isInSecret = data >= 0 && textIn(document, ...path.slice(0, data), "kind") === "Secret";
-        return isInSecret || at(masked, ...path) !== node.value || hidden.includes(String(node.value));
+        return (
+          isInSecret ||
+          at(masked, ...path) !== node.value ||
+          hidden.some((secret) => String(node.value).includes(secret))
+        );
       })
       .map(({ node }) => node);
   });

@@ -5,6 +5,7 @@ import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { textAt } from "../../../core/json/json.ts";
 import type { RenderInput } from "../../../core/ports/rendering.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { stepName } from "../../../kubernetes/locate/fields.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { valuesReadBy } from "../../../kubernetes/locate/passed-through.ts";
 import { baseTest } from "./bases.ts";
@@ -67,7 +68,9 @@ async function readByTemplates({ trees: [{ directory }] }: Search, { path, subch
 
 function ownNeedles({ workload }: Search, { role }: RenderInput, goal: Goal): readonly string[] {
   if (role === "manifest") return [workload.kind];
-  return role === "patch" || role === "other" ? [workload.kind, soughtText(goal)] : [""];
+  return role === "patch" || role === "other"
+    ? [workload.kind, soughtText(goal), ...(goal.kind === "other" ? [stepName(goal.path.at(-1) ?? "")] : [])]
+    : [""];
 }
 
 /** A parent may have a file for each of hundreds of apps. */

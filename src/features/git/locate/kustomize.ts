@@ -1,5 +1,6 @@
-// Finds candidates in the `images` and `replicas` of a kustomization, or of a Flux Kustomization.
+// Finds candidates in the `images`, `replicas` and generators of a kustomization, or of a Flux Kustomization.
 import { dirname } from "node:path/posix";
+import { textAt } from "../../../core/json/json.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
 import { type Assignment, below } from "../../../kubernetes/locate/assignments.ts";
 import { fitOf, type Goal } from "../../../kubernetes/locate/goal.ts";
@@ -32,28 +33,51 @@ function entryChange(entry: YamlNode | undefined, goal: Goal): readonly Assignme
   return [...(from.name === to.name ? [] : set("newName", to.name)), ...(from.version === to.version ? [] : version)];
 }
 
-/** A new entry in the app's outermost kustomization, or in one whose folder is named after the workload. */
+/** The app's outermost kustomization, and those whose folder is named after the workload. */
+export const ownKustomizations = (all: readonly Written[], goal: Goal): readonly Written[] =>
+  all.filter((one, index) => !one.input.isBase && (index === 0 || folderFit(one, goal) > 0));
+
+function folderFit({ input }: Written, goal: Goal): number {
+  const folders = dirname(input.path).split("/");
+  return Math.max(0, ...folders.map((folder) => fitOf([folder], goal)));
+}
+
+/** The workload's name before this kustomization adds its prefix and suffix. */
+export function nameWithin({ node }: Written, { names: [name = ""] }: Goal): string {
+  const [prefix, suffix] = [textIn(node, "namePrefix"), textIn(node, "nameSuffix")];
+  return name.startsWith(prefix) && name.endsWith(suffix)
+    ? name.slice(prefix.length, name.length - suffix.length)
+    : name;
+}
+
+/** A new entry for an image or a count. */
 export function kustomizeOverrides(kustomizations: readonly Written[], goal: Goal): readonly Candidate[] {
   if (goal.kind === "other") return [];
-  return kustomizations.flatMap((one, index): readonly Candidate[] => {
+  return ownKustomizations(kustomizations, goal).flatMap((one): readonly Candidate[] => {
     const { input, document, node } = one;
-    const fit = Math.max(
-      0,
-      ...dirname(input.path)
-        .split("/")
-        .map((folder) => fitOf([folder], goal)),
-    );
-    if (input.isBase || (index > 0 && fit === 0) || imageEntries(one, goal).length > 0) return [];
+    if (imageEntries(one, goal).length > 0) return [];
     const list = goal.kind === "image" ? "images" : "replicas";
     const entries = itemsIn(node, list);
-    const [fullName = ""] = goal.names;
-    const [prefix, suffix] = [textIn(node, "namePrefix"), textIn(node, "nameSuffix")];
-    const isRenamed = fullName.startsWith(prefix) && fullName.endsWith(suffix);
-    const ownName = isRenamed ? fullName.slice(prefix.length, fullName.length - suffix.length) : fullName;
-    const name = goal.kind === "image" ? parseImage(String(goal.current)).name : ownName;
+    const name = goal.kind === "image" ? parseImage(String(goal.current)).name : nameWithin(one, goal);
     if (goal.kind === "replicas" && entries.some((entry) => textIn(entry, "name") === name)) return [];
     const keys = goal.kind === "image" ? entryChange(undefined, goal) : [{ path: ["count"], value: goal.value }];
     const assignments = below([list, entries.length], [{ path: ["name"], value: name }, ...keys]);
-    return [{ input, document, path: [list], assignments, tier: "override", fit }];
+    return [{ input, document, path: [list], assignments, tier: "override", fit: folderFit(one, goal) }];
+  });
+}
+
+/** The `literals` of the generators that may make a ConfigMap. */
+export function generatorLiterals({ input, document, node }: Written, goal: Goal): readonly Candidate[] {
+  const [map, key] = goal.path;
+  if (textAt(goal.object, "kind") !== "ConfigMap" || map !== "data" || typeof key !== "string") return [];
+  return itemsIn(node, "configMapGenerator").flatMap((generator, index): readonly Candidate[] => {
+    const literals = itemsIn(generator, "literals");
+    const found = literals.findIndex((one) => textIn(one).startsWith(`${key}=`));
+    const name = textIn(generator, "name");
+    if (!goal.names[0]?.includes(name)) return [];
+    const path = ["configMapGenerator", index, "literals", found === -1 ? literals.length : found];
+    const value = goal.value === undefined ? undefined : `${key}=${goal.value}`;
+    const assignments = found === -1 && value === undefined ? [] : [{ path, value }];
+    return [{ input, document, path, assignments, tier: input.isBase ? "base" : "written", fit: name.length }];
   });
 }

@@ -1,10 +1,10 @@
 // Holds `locate` to one row of a table of layouts.
 import assert from "node:assert/strict";
 import { hash } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { diffArrays } from "diff";
-import { applySplices } from "../../../../src/core/records/git.ts";
+import { applySplices, type FileChange } from "../../../../src/core/records/git.ts";
 import { isRefusal } from "../../../../src/core/refusal.ts";
 import { locate } from "../../../../src/features/git/locate/locate.ts";
 import type { Search } from "../../../../src/features/git/locate/wanted.ts";
@@ -29,7 +29,22 @@ export const checkRow = (row: Row, ports: Pick<Search, "renderer" | "manifests">
       row.changes ?? [row.app.title],
     );
     assert.equal(rendered.length, row.renders ?? 2, `renders: ${rendered.join(", ")}`);
+    if (row.undo !== undefined) await checkUndo({ ...search, fields: row.undo }, found.files);
   });
+
+async function checkUndo(search: Search, files: readonly FileChange[]): Promise<void> {
+  for (const { path, splices } of files) {
+    const file = join(search.trees[0].directory, path);
+    writeFileSync(file, applySplices(readFileSync(file, "utf8"), splices));
+  }
+  const undone = await locate({ ...search, trees: [{ ...search.trees[0] }] });
+  assert.ok(!isRefusal(undone), JSON.stringify(undone));
+  assert.deepEqual(
+    undone.files.map(({ path, after }) => [path, after]),
+    files.map(({ path, before }) => [path, before]),
+    JSON.stringify(undone.files),
+  );
+}
 
 function changedLines(before: string, after: string): readonly string[] {
   const lines = (text: string) => text.split(before.includes("\r\n") ? "\r\n" : "\n");

@@ -6,9 +6,11 @@ import { parse, stringify } from "yaml";
 import { at, type Json, type JsonObject, mapAt } from "../../../../src/core/json/json.ts";
 import { applySplices, type Splice } from "../../../../src/core/records/git.ts";
 import { splicesFor } from "../../../../src/features/git/locate/edit.ts";
+import { membersIn } from "../../../../src/features/git/locate/new-text.ts";
 import { jsonOf } from "../../../../src/features/git/locate/nodes.ts";
 import { type Edits, withEdit } from "../../../../src/features/git/locate/sources.ts";
 import { outlineOf } from "../../../../src/integrations/yaml/outline.ts";
+import { assigned, type Path } from "../../../../src/kubernetes/locate/assignments.ts";
 import { runs } from "../../../support/property-runs.ts";
 
 function edited(text: string, dotted: string, value: Json | undefined): string | null {
@@ -36,6 +38,16 @@ const rows: readonly (readonly [string, string, Json | undefined, string | null]
   ["a:\n- b: 1\n  c: 2 # x\n", "a.0.c", undefined, "a:\n- b: 1\n"],
   ["a:\n- b: 1\n", "a.1.b", 2, "a:\n- b: 1\n- b: 2\n"],
   ['{\n  "a": 1\n}\n', "b", "x", '{\n  "a": 1,\n  "b": "x"\n}\n'],
+  ["\uFEFFa: 1\r\nb: 2\r\n", "a", undefined, "\uFEFFb: 2\r\n"],
+  ["a: # why\n  # note\n  b: 1\nc: 1\n", "a.b", undefined, "  # note\nc: 1\n"],
+  ["a:\n- b: 1\n  c: 2\n", "a.0.b", undefined, "a:\n- c: 2\n"],
+  ["a: [1, # one\n  2, 3]\n", "a.1", undefined, "a: [1 # one\n  , 3]\n"],
+  ["a: {b: 1,}\n", "a.b", undefined, "a: {}\n"],
+  ["a:\n- 'x' # keep\n- y1\n- z # too\n", "a", ["x", "z"], "a:\n- 'x' # keep\n- z # too\n"],
+  ["a: |\n  b: 1\n  # inside\nc: 1\n", "a", undefined, "c: 1\n"],
+  ["a: |\n  b: 1\n  # inside\n", "c", 1, "a: |\n  b: 1\n  # inside\nc: 1\n"],
+  ["'a': x # why\n", "a", "one\n\ntwo\n", "'a': | # why\n  one\n\n  two\n"],
+  ["a: 1\n   # deeper\n", "b", "one\ntwo", 'a: 1\nb: "one\\ntwo"\n   # deeper\n'],
   ["a: &m {b: 1}\nc: *m\n", "c.b", 2, null],
   ["a: &m {b: 1}\nc:\n  <<: *m\n", "c.b", 2, "a: &m {b: 1}\nc:\n  <<: *m\n  b: 2\n"],
 ];
@@ -87,6 +99,56 @@ test("setting a key of any document changes only that key, and at most its own l
       },
     ),
     { numRuns: runs(500) },
+  );
+});
+
+test("Guarantee (git): adding a key or an item changes nothing else, and removing it gives the first bytes", () => {
+  const key = fc.constantFrom("a", "b", "c", "x.y/z");
+  const scalar = fc.oneof(fc.nat(), tricky, fc.constantFrom("", "a=b c", "one\ntwo", "k: v\n# c\n", " x\n\n"));
+  const nested = (inner: fc.Arbitrary<Json>, minKeys: number): fc.Arbitrary<Json> =>
+    fc.oneof(
+      inner,
+      fc.dictionary(key, inner, { minKeys, noNullPrototype: true }),
+      fc.array(inner, { minLength: minKeys, maxLength: 3 }),
+    );
+  const collections = (value: Json, path: Path): readonly Path[] =>
+    typeof value !== "object"
+      ? []
+      : [path, ...membersIn(value).flatMap(([step, item]) => collections(item, [...path, step]))];
+  const cases = fc.record({
+    document: fc.dictionary(key, nested(nested(fc.oneof(fc.nat(), tricky), 1), 0), {
+      minKeys: 1,
+      noNullPrototype: true,
+    }),
+    indent: fc.integer({ min: 2, max: 4 }),
+    indentSeq: fc.boolean(),
+    form: fc.constantFrom("block", "flow", "json"),
+    start: fc.constantFrom("", "\uFEFF", "# head\n", "---\n"),
+    end: fc.constantFrom("\n", " # note\n", "\n\n# between\n"),
+    lineEnd: fc.constantFrom("\n", "\r\n"),
+    where: fc.nat(),
+    deeper: fc.array(key, { maxLength: 2 }),
+    value: nested(nested(scalar, 1), 0),
+  });
+  const edit = (text: string, path: Path, value: Json | undefined) =>
+    applySplices(text, splicesFor(text, outlineOf(text, 100)?.[0], [{ path, value }]) ?? []);
+  fc.assert(
+    fc.property(cases, ({ document, form, start, end, lineEnd, where, deeper, value, ...options }) => {
+      const style = { ...options, version: "1.1", collectionStyle: form === "flow" ? "flow" : "any" } as const;
+      const body = form === "json" ? `${JSON.stringify(document, null, 2)}\n` : stringify(document, style);
+      const before = (start + body.replaceAll("\n", end)).replaceAll("\n", lineEnd);
+      // In flow style, an empty map that was there can't be told from one that was added.
+      const all = collections(document, []).filter(
+        (one) => form === "block" || membersIn(at(document, ...one)).length > 0,
+      );
+      const parent = all[where % all.length] ?? [];
+      const held = at(document, ...parent);
+      const path = [...parent, Array.isArray(held) ? held.length : "new", ...deeper];
+      const added = edit(before, path, value);
+      assert.deepEqual(parse(added, { version: "1.1" }), assigned(document, [{ path, value }]), added);
+      assert.equal(edit(added, path, undefined), before);
+    }),
+    { numRuns: runs(300) },
   );
 });
 

@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import type { JsonObject } from "../../../../src/core/json/json.ts";
+import type { Json, JsonObject } from "../../../../src/core/json/json.ts";
 import type { ConfiguredPlace } from "../../../../src/core/ports/git.ts";
 import type { Renderer } from "../../../../src/core/ports/rendering.ts";
 import type { AppInCluster, Search } from "../../../../src/features/git/locate/wanted.ts";
@@ -16,6 +16,7 @@ export interface Layout {
   readonly others?: readonly AppInCluster[];
   /** A Deployment in `shop`. `web` by default. */
   readonly workload?: string;
+  readonly kind?: "ConfigMap";
   readonly set: readonly WantedField[];
   readonly place?: Pick<ConfiguredPlace, "file" | "path">;
 }
@@ -27,6 +28,8 @@ export interface Row extends Layout {
   readonly changes?: readonly string[];
   /** How often an app is rendered. Twice by default; not checked for a refusal. */
   readonly renders?: number;
+  /** Made after `set`, these give the first bytes again. */
+  readonly undo?: readonly WantedField[];
 }
 
 export const repoURL = "https://git.example.com/shop/deploy.git";
@@ -62,6 +65,18 @@ export const variable = (name: string, value: string): WantedField => ({
   path: [...container("app"), "env", { name }, "value"],
   value,
 });
+
+export const noVariable = (name: string): WantedField => ({
+  path: [...container("app"), "env", { name }],
+  value: undefined,
+});
+export const inContainer = (dotted: string, value: Json | undefined, name = "app"): WantedField => ({
+  path: [...container(name), ...dotted.split(".")],
+  value,
+});
+export const key = (name: string, value: string | undefined): WantedField => ({ path: ["data", name], value });
+
+export const configMap = (data: string): string => `apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: web\n${data}`;
 
 /** `more` continues the container. A null count leaves `replicas` out. */
 export const deployment = (
@@ -118,7 +133,7 @@ export async function withSearch<T>(
     app: layout.app,
     parent: layout.parent ?? null,
     others: layout.others ?? [],
-    workload: { group: "apps", kind: "Deployment", namespace: "shop", name },
+    workload: { group: layout.kind ? "" : "apps", kind: layout.kind ?? "Deployment", namespace: "shop", name },
     fields: layout.set,
     places:
       layout.place === undefined ? [] : [{ workload: `prod:shop/${name}`, value, container: null, ...layout.place }],

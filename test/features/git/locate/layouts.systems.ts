@@ -8,6 +8,7 @@ import { realRenderer } from "../../../support/real-renderer.ts";
 import { checkRow } from "./check-row.ts";
 import { argo, image, withSearch } from "./layout.ts";
 import { randomChart } from "./layouts/charts.ts";
+import { helmFieldRows, kustomizeFieldRows } from "./layouts/fields.ts";
 import { fluxRows } from "./layouts/flux.ts";
 import { helmRows } from "./layouts/helm.ts";
 import { kustomizeRows } from "./layouts/kustomize.ts";
@@ -16,7 +17,14 @@ import { parentRows } from "./layouts/parents.ts";
 const ports = { renderer: await realRenderer(), manifests: openManifests({ deadlineMs: 120_000 }) };
 after(() => Promise.all([ports.renderer.close(), ports.manifests.close()]));
 
-const tables = { Kustomize: kustomizeRows, Helm: helmRows, "an app of apps": parentRows, Flux: fluxRows };
+const tables = {
+  Kustomize: kustomizeRows,
+  Helm: helmRows,
+  "an app of apps": parentRows,
+  Flux: fluxRows,
+  "added and removed with Kustomize": kustomizeFieldRows,
+  "added and removed with Helm": helmFieldRows,
+};
 for (const [title, rows] of Object.entries(tables))
   describe(title, () => {
     for (const row of rows) test(row.name, () => checkRow(row, ports));

@@ -7,7 +7,8 @@ import { locate } from "../../../../src/features/git/locate/locate.ts";
 import { openManifests } from "../../../../src/integrations/yaml/manifests.ts";
 import { plainRenderer } from "../../../support/real-renderer.ts";
 import { checkRow } from "./check-row.ts";
-import { argo, deployment, image, type Layout, type Row, variable, withSearch } from "./layout.ts";
+import { argo, deployment, image, type Layout, noVariable, type Row, variable, withSearch } from "./layout.ts";
+import { plainFieldRows } from "./layouts/fields.ts";
 import { plainRows } from "./layouts/plain.ts";
 
 const ports = { renderer: plainRenderer(), manifests: openManifests({ deadlineMs: 120_000 }) };
@@ -26,7 +27,7 @@ const check = (row: Partial<Row>) => checkRow({ ...usual, ...row }, ports);
 const found = (layout: Partial<Layout>) => withSearch({ ...usual, ...layout }, ports, locate);
 
 describe("plain manifests", () => {
-  for (const row of plainRows) test(row.name, () => checkRow(row, ports));
+  for (const row of [...plainRows, ...plainFieldRows]) test(row.name, () => checkRow(row, ports));
 });
 
 test("Guarantee (git): an edit changes what another app renders only at a place that the configuration names", async () => {
@@ -80,6 +81,13 @@ test("Guarantee (git): a file's diff shows no secret, and no line of any length"
     isRefusal(rolledBack) ? rolledBack : rolledBack.files[0]?.diff,
     ["-", "+"].map((sign) => `${sign}              value: [redacted: assigned secret]`),
   );
+  for (const [written, set] of [
+    [web, variable("DB_PASSWORD", "correct-horse")],
+    [text, noVariable("DB_PASSWORD")],
+  ] as const) {
+    const changed = await found({ files: { [file]: written }, set: [set] });
+    assert.match(isRefusal(changed) ? "" : String(changed.files[0]?.diff), /DB_PASSWORD,. +value: \[redacted/);
+  }
   const oneLine = await found({
     files: { "web/web.json": JSON.stringify({ note: "word ".repeat(500), ...parse(text) }) },
   });

@@ -172,12 +172,6 @@ export const kustomizeRows: readonly Row[] = [
     renders: 3,
   },
   {
-    name: "a variable that is only in the base",
-    ...prod(""),
-    set: [variable("LOG_LEVEL", "warn")],
-    gives: /base\/deployment.yaml at \S+LOG_LEVEL.value changes a base/,
-  },
-  {
     name: "a worker has the same image",
     ...prod(tagged, withWorker),
     set,

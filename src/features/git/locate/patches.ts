@@ -1,0 +1,143 @@
+// Finds candidates in the patches of an app's own overlay, and writes a new patch where none of them will do.
+import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import { type Assignment, below, type Path } from "../../../kubernetes/locate/assignments.ts";
+import { type FieldStep, pathIn, stepName, valueIn } from "../../../kubernetes/locate/fields.ts";
+import { changesScalar, type Goal } from "../../../kubernetes/locate/goal.ts";
+import { leavesOf } from "../../../kubernetes/locate/leaves.ts";
+import type { Candidate, Input } from "./candidate.ts";
+import { objectsIn, type Written } from "./in-place.ts";
+import { nameWithin, ownKustomizations } from "./kustomize.ts";
+import { blockLines, detectLayout, withoutBlocks } from "./new-text.ts";
+import { itemsIn, jsonOf, nodeAt } from "./nodes.ts";
+
+/** Any patch that is proved will do, so no two of these are equally narrow. */
+export function patchCandidates(
+  inputs: readonly Input[],
+  kustomizations: readonly Written[],
+  goal: Goal,
+): readonly Candidate[] {
+  if (goal.kind !== "other" || !goal.isReachable) return [];
+  const files = inputs.filter(({ role, isBase, isParents }) => role === "patch" && !isBase && !isParents);
+  const inline = kustomizations.filter(({ input }) => !input.isBase).flatMap(inlinePatches);
+  const attempts = [
+    ...[...inline.toReversed(), ...files.flatMap(objectsIn)].flatMap((one) =>
+      changesOfPatch(one, goal).map((assignment) => ({ ...one, assignment })),
+    ),
+    ...ownKustomizations(kustomizations, goal).flatMap((one) =>
+      newPatches(one, goal).map((assignment) => ({ ...one, assignment })),
+    ),
+  ];
+  // A scalar that is there is better changed where it is written.
+  const tier = changesScalar(goal) ? "guess" : "override";
+  return attempts.map(({ input, document, assignment }, index) => {
+    return { input, document, path: assignment.path, assignments: [assignment], tier, fit: -index };
+  });
+}
+
+const inlinePatches = (kustomization: Written): readonly Written[] =>
+  itemsIn(kustomization.node, "patches").flatMap((entry, index) => {
+    const node = nodeAt(entry, "patch");
+    return node === undefined ? [] : [{ ...kustomization, node, prefix: ["patches", index, "patch"] }];
+  });
+
+function changesOfPatch({ node, prefix }: Written, goal: Goal): readonly Assignment[] {
+  const patch = jsonOf(node);
+  // An inline patch that has nothing left to do goes with its target.
+  const remove = (path: Path, isLast: boolean): Assignment => ({
+    path: isLast && prefix[0] === "patches" ? prefix.slice(0, -1) : [...prefix, ...path],
+    value: undefined,
+  });
+  if (Array.isArray(patch)) return operationsOn(patch, goal).map(({ index, isLast }) => remove([index], isLast));
+  const name = textAt(patch, "metadata", "name");
+  if (textAt(patch, "kind") !== textAt(goal.object, "kind") || !goal.names[0]?.includes(name)) return [];
+  const held = valueIn(patch, goal);
+  const isDeletion = held === null || textAt(held, "$patch") === "delete";
+  const surplus = withEmptiedParents(patch, pathIn(patch, goal.path));
+  const isLast =
+    surplus.length === 1 && Object.keys(mapAt(patch)).length <= 4 && Object.keys(mapAt(patch, "metadata")).length <= 2;
+  // Without its entry in the patch, the field is as in the base.
+  const mayBeBases = held !== undefined && (isDeletion || goal.value === undefined);
+  return [...(mayBeBases ? [remove(surplus, isLast)] : []), ...below(prefix, mergeInto(patch, goal))];
+}
+
+/** An item of which only the name is left changes nothing. */
+function withEmptiedParents(patch: Json, path: Path): Path {
+  const parent = path.slice(0, -1);
+  const isItem = typeof parent.at(-1) === "number";
+  const others = Object.keys(at(patch, ...parent) ?? {}).filter(
+    (key) => key !== String(path.at(-1)) && !(isItem && key === "name"),
+  );
+  return parent.length > 0 && others.length === 0 ? withEmptiedParents(patch, parent) : path;
+}
+
+/** What a strategic merge patch needs for the field. None if the path has an index, which such a patch can't name. */
+function mergeInto(patch: Json, { path, value }: Goal): readonly Assignment[] {
+  if (path.some((step) => typeof step === "number")) return [];
+  const last = path.at(-1);
+  const wanted = value ?? (typeof last === "object" ? { name: last.name, $patch: "delete" } : null);
+  return [addition(patch, path, wanted)];
+}
+
+/** Assigns the first step that `object` lacks, with all that follows it. */
+function addition(object: Json, steps: readonly FieldStep[], wanted: Json): Assignment & { readonly value: Json } {
+  const missing = steps.findIndex(
+    (_, index) => (valueIn(object, { path: steps.slice(0, index + 1) }) ?? null) === null,
+  );
+  const known = missing === -1 ? steps : steps.slice(0, missing + 1);
+  const named = (step: FieldStep | undefined, inner: Json): Json =>
+    typeof step === "object" ? { name: step.name, ...mapAt(inner) } : inner;
+  const nested = steps
+    .slice(known.length)
+    .reduceRight((inner, step) => (typeof step === "string" ? { [step]: inner } : [named(step, inner)]), wanted);
+  const path = pathIn(object, known).map((step, _, all) =>
+    step === -1 ? listAt(object, ...all.slice(0, -1)).length : step,
+  );
+  return { path, value: named(known.at(-1), nested) };
+}
+
+/** The operations of a JSON patch that name the field, themselves or in the test before them. */
+function operationsOn(patch: readonly Json[], goal: Goal): readonly { index: number; isLast: boolean }[] {
+  const name = stepName(goal.path.at(-1) ?? "");
+  const names = (one: Json | undefined) =>
+    leavesOf(one).some(
+      ({ value, labels }) => labels.includes(name) || String(value).split("/").at(-1) === escaped(name),
+    );
+  const changing = [...patch.keys()].filter((index) => textAt(patch[index], "op") !== "test");
+  return changing
+    .filter(
+      (index) =>
+        !changesScalar(goal) && (names(patch[index]) || (!changing.includes(index - 1) && names(patch[index - 1]))),
+    )
+    .map((index) => ({ index, isLast: changing.length === 1 }));
+}
+
+/** Kustomize moves the items that a merge patch names to the front of their lists. A JSON patch keeps the order. */
+function newPatches(kustomization: Written, goal: Goal): readonly Assignment[] {
+  const { object } = goal;
+  const [kind, name] = [textAt(object, "kind"), nameWithin(kustomization, goal)];
+  const header = Object.entries({ apiVersion: textAt(object, "apiVersion"), kind, metadata: { name } });
+  const merging = mergeInto({}, goal).map((one) => [...header.map(([key, value]) => ({ path: [key], value })), one]);
+  const layout = withoutBlocks(detectLayout(kustomization.input.text));
+  return [...merging, [{ path: [], value: operationsFor(goal) }]].map((patch) => ({
+    path: ["patches", itemsIn(kustomization.node, "patches").length],
+    value: { target: { kind, name }, patch: blockLines(patch, layout).join("\n") },
+  }));
+}
+
+const escaped = (step: Path[number]): string => String(step).replaceAll("~", "~0").replaceAll("/", "~1");
+const pointer = (path: Path): string => path.map((step) => `/${escaped(step)}`).join("");
+
+/** With a test for each named item, so that the build fails if a base moves it. */
+function operationsFor({ object, path: steps, value, current }: Goal): readonly Json[] {
+  const indexed = pathIn(object, steps);
+  const tests = steps.flatMap((step, index) =>
+    typeof step === "object" && indexed[index] !== -1
+      ? [{ op: "test", path: pointer([...indexed.slice(0, index + 1), "name"]), value: step.name }]
+      : [],
+  );
+  if (value === undefined) return [...tests, { op: "remove", path: pointer(indexed) }];
+  if (current !== undefined) return [...tests, { op: "replace", path: pointer(indexed), value }];
+  const added = addition(object, steps, value);
+  const isItem = !isJsonObject(at(object, ...added.path.slice(0, -1)));
+  return [...tests, { op: "add", path: pointer(isItem ? added.path.with(-1, "-") : added.path), value: added.value }];
+}
