@@ -30,7 +30,7 @@ import { isSameNormalized, normalizeObject } from "../../kubernetes/normalise.ts
 import { markFailedInHelm } from "../helm/releases/failed-templates.ts";
 import { checkRolledOut, redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { undo } from "../rollouts/undo.ts";
-import { editsToRevision } from "./edits/to-revision.ts";
+import { editsToRevision, findDeclared, findRunningBefore } from "./edits/to-revision.ts";
 import { patchWorkloads } from "./rights/access.ts";
 import { listMarkedRevisions } from "./workloads/bad-revisions.ts";
 import { templateFacts } from "./workloads/template-facts.ts";
@@ -77,7 +77,7 @@ export const rollback = defineChange({
   },
   decide: ({ live, revisions }, args, commandContext) => {
     if (isRollout(live.ref)) return asUndo(undo.decide({ live, revisions }, args, commandContext), args);
-    const { approved = [] } = commandContext;
+    const { approved = [], declared } = commandContext;
     const name = fullName(live.ref);
     if (at(live.object, "spec", "paused") === true) {
       return (
@@ -90,35 +90,43 @@ export const rollback = defineChange({
       );
     }
     const asked = objectChanges(approved).find(({ object }) => fullName(object) === name);
-    const wanted = asked === undefined ? undoTarget(revisions, args.to) : revisionAskedFor(asked, revisions);
-    if (isRefusal(wanted))
+    const isPrevious = asked === undefined && args.to === undefined;
+    const running = isPrevious && declared !== undefined ? findRunningBefore(revisions, declared) : undefined;
+    const wanted =
+      running ?? (asked === undefined ? undoTarget(revisions, args.to) : revisionAskedFor(asked, revisions));
+    // The owner may have a release that the cluster's history does not know.
+    const forOwner = isPrevious ? { edits: { object: live.ref, fields: [] } } : {};
+    if (isRefusal(wanted)) {
+      const hint = `${wanted.hint} Details: \`/ops history ${name}\``.trim();
       // A Rollout keeps revisions of its own, with other numbers.
-      return (
-        (args.to === undefined ? redirectToRollout(live, "rollback") : null) ??
-        refuse(wanted.code, `${name}: ${wanted.message}`, `${wanted.hint} Details: \`/ops history ${name}\``.trim())
-      );
+      const redirect = args.to === undefined ? redirectToRollout(live, "rollback") : null;
+      return redirect ?? { ...refuse(wanted.code, `${name}: ${wanted.message}`, hint), ...forOwner };
+    }
     const current = revisions.at(-1);
+    const edits = editsToRevision(live, wanted, declared);
     if (isSameNormalized(withoutHash(mapAt(live.object, "spec", "template")), wanted.template)) {
-      return (
+      if (declared !== undefined && edits.fields.length > 0)
+        return { ...toRunning(live, wanted, findDeclared(revisions, declared)), edits };
+      const refusal =
         checkRolledOut(live) ??
         refuse(
           asked === undefined ? "already-so" : "already-done",
           `${name} already runs revision ${args.to ?? wanted.revision}${(args.to ?? wanted.revision) === wanted.revision ? "" : `, as revision ${wanted.revision}`}.`,
           `To choose another one: \`/ops history ${name}\``,
-        )
-      );
+        );
+      return asked === undefined ? { ...refusal, edits } : refusal;
     }
     const better = lastReady(revisions, mapAt(live.object, "spec", "template"));
     // Switching between two revisions that differ only by a restart would fix nothing.
-    if (args.to === undefined && asked === undefined && better !== null && isOnlyRestarted(live, wanted))
-      return onlyRestarted(name, wanted, better);
+    if (isPrevious && better !== null && isOnlyRestarted(live, wanted))
+      return { ...onlyRestarted(name, wanted, better), ...forOwner };
     const facts = templateFacts(live);
     const read = rolloutOf(live.object, live.ref);
     const from = current === undefined ? "" : ` from revision ${current.revision}`;
     return draft({
       title: `Roll back ${formatObjectInProse(live.ref)}${from} to ${wanted.revision} (${wanted.images.map(shortImage).join(", ")})`,
       changes: [changeTo(live, wanted)],
-      edits: editsToRevision(live, wanted, commandContext.declared),
+      edits,
       goals: read.goals,
       restores: { object: live.ref, revision: wanted.revision, name: wanted.name, template: wanted.template },
       undo:
@@ -143,6 +151,31 @@ export const rollback = defineChange({
     });
   },
 });
+
+/** Only the owner goes back. `left` is the revision that it has, if that ever ran. */
+function toRunning(live: WorkloadWithRollouts, running: Revision, left: Revision | undefined): Draft {
+  const name = fullName(live.ref);
+  const { revision, template } = running;
+  const facts = templateFacts(live);
+  const from = left === undefined ? "" : ` from revision ${left.revision}`;
+  return draft({
+    title: `Roll back ${formatObjectInProse(live.ref)}${from} to the running revision ${revision} (${imagesIn(running)})`,
+    changes: [changeTo(live, running)],
+    goals: rolloutOf(live.object, live.ref).goals,
+    restores: { object: live.ref, revision, name: running.name, template },
+    undo:
+      left === undefined
+        ? { kind: "none", because: "not possible, what it takes back has never run." }
+        : {
+            kind: "command",
+            invocation: { verb: "rollback", args: { target: name, to: String(left.revision) } },
+            says: `Go forward to revision ${left.revision} again`,
+          },
+    ...facts,
+    risks: [...badRevisionRisks(name, revision, running.problem), ...facts.risks],
+    highlights: ["The pods stay as they are. To go further back, name a revision with --to."],
+  });
+}
 
 /** For steps of runbooks and schedules: dispatch turns a typed rollback of a Rollout into `abort` or `undo` itself. */
 function asUndo(plan: Draft | Refusal, args: { target: ObjectRef; to: number | undefined }): Draft | Refusal {

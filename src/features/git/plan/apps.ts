@@ -15,6 +15,8 @@ import { type Branch, followedBy, isOnBranch, reaches } from "./follows.ts";
 
 export interface App extends AppInCluster {
   readonly ref: ObjectRef;
+  /** Known only for the app of the edited object, and for the parent of a suspended one. */
+  readonly isSuspended?: true;
 }
 
 /** null: no app that the person may read lists the object. */

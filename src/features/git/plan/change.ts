@@ -2,7 +2,7 @@
 
 import { mapConcurrently } from "../../../core/async/map-concurrently.ts";
 import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
-import type { Cluster, Clusters } from "../../../core/ports/clusters.ts";
+import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { OwnerInput } from "../../../core/ports/owner.ts";
 import type { RenderJob } from "../../../core/ports/rendering.ts";
 import type { CommitChange } from "../../../core/records/git.ts";
@@ -15,18 +15,16 @@ import { isRemote } from "../../../kubernetes/gitops/deployed.ts";
 import type { AppRender, Located } from "../locate/wanted.ts";
 import type { App } from "./apps.ts";
 import { fingerprintOf } from "./fingerprint.ts";
-import type { Branch, Followed } from "./follows.ts";
-import { isSecret, liveChange, type RenderedChange } from "./objects.ts";
+import type { Branch } from "./follows.ts";
+import { changeFromGit, isSecret, liveChange, type RenderedChange } from "./objects.ts";
 import { waitingFor } from "./waiting.ts";
 
 export interface Wanted extends Pick<OwnerInput, "clusters" | "commandContext" | "digestKey"> {
-  readonly cluster: Cluster;
   /** What the verb would send. */
   readonly direct: PreviewedChange;
   readonly app: App;
   readonly parent: App | null;
-  /** The source that gets the commit, of the app or of its parent. */
-  readonly source: Followed & { readonly app: App };
+  readonly startsFromGit: boolean;
 }
 
 /** More than people read before they approve. */
@@ -38,7 +36,8 @@ export interface Found extends Pick<Located, "files"> {
   readonly trees: RenderJob["trees"];
 }
 
-export const isSyncedByBot = ({ object }: App): boolean => isArgo(object) && !syncsByItself(object);
+export const isSyncedByBot = ({ object, isSuspended }: App): boolean =>
+  isArgo(object) && !syncsByItself(object) && !isSuspended;
 
 export async function changeOf(
   deps: Deps,
@@ -58,12 +57,12 @@ export async function changeOf(
     if (obstacle !== null) return obstacle;
     // The app's own object only carries the values from its parent, and the file's diff shows those.
     const changed = render.changed.filter(({ after }) => app !== parent || !isObjectOf(wanted.app, after));
-    const own = await changesIn(clusters, render, changed);
+    const own = await changesIn(clusters, render, changed, wanted.startsFromGit ? changeFromGit : liveChange);
     if (isRefusal(own)) return own;
     objects.push(...own);
     const more = isSyncedByBot(app) ? await waitingFor(app, { renderer: deps.renderer, trees, branch }) : null;
     if (isRefusal(more)) return more;
-    const theirs = await changesIn(clusters, render, more?.changes ?? []);
+    const theirs = await changesIn(clusters, render, more?.changes ?? [], liveChange);
     if (isRefusal(theirs))
       return { ...theirs, message: `The sync would also deploy what waits in Git. ${theirs.message}` };
     waiting.push(...theirs);
@@ -109,12 +108,13 @@ async function changesIn(
   clusters: Clusters,
   { app, all }: AppRender & { readonly app: App },
   changed: readonly RenderedChange[],
+  preview: typeof liveChange,
 ): Promise<readonly PreviewedChange[] | Refusal> {
   const cluster = clusters.get(app.ref.cluster);
   if (cluster === null || changed.length === 0) return [];
   if (changed.length > maxObjects)
     return refuse("over-limit", `${app.title} would change over ${maxObjects} objects.`, "Sync the app first.");
-  const found = await mapConcurrently(changed, 8, (one) => liveChange(cluster, one));
+  const found = await mapConcurrently(changed, 8, (one) => preview(cluster, one));
   const refusal = found.find(isRefusal);
   if (refusal !== undefined) return refusal;
   const secrets = [...all, ...changed.flatMap(({ before, after }) => [before ?? {}, after])].filter(isSecret);

@@ -6,6 +6,7 @@ import { type Call, fieldManager, type KubeObject, type ObjectRef, pathOf } from
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { applyEdits, editsBetween, isSameValue, valueAt } from "../../../kubernetes/edits.ts";
 import { mergePatchOf } from "../../../kubernetes/merge-patch.ts";
 import { normalizeObject } from "../../../kubernetes/normalise.ts";
 import { merged } from "../../../kubernetes/three-way-merge.ts";
@@ -42,6 +43,21 @@ export async function liveChange(cluster: Cluster, rendered: RenderedChange): Pr
   // The verb's role may patch only its own target, or only its scale. The app has the rights for the rest.
   if (isRefusal(tried)) return tried.code === "cluster-forbids" ? change : tried;
   return tried === null ? change : { ...change, after: normalizeObject(tried) };
+}
+
+/**
+ * Where the cluster has a new value already, the change starts from Git's. So the card, the policy and the digest see
+ * the same change whether or not the cluster got there first.
+ */
+export async function changeFromGit(cluster: Cluster, rendered: RenderedChange): Promise<PreviewedChange | Refusal> {
+  const change = await liveChange(cluster, rendered);
+  if (isRefusal(change) || change.before === null || rendered.before === null || isSecret(rendered.after))
+    return change;
+  const { before, after } = change;
+  const back = editsBetween(rendered.after, rendered.before).filter(({ path }) =>
+    isSameValue(path, valueAt(before, path), valueAt(after, path)),
+  );
+  return { ...change, before: applyEdits(before, back) };
 }
 
 /** The app makes the call, so it has no body. */

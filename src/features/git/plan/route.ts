@@ -1,96 +1,89 @@
-// Decides whether a verb's edits become a commit, and plans that commit.
+// Decides whether a verb's edits become a commit, and what happens where none can be made.
 
-import { listAt, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
-import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { DryRunDraft, OwnerInput } from "../../../core/ports/owner.ts";
-import { type Edits, replicasPath, startsWith } from "../../../core/records/edit.ts";
 import { commitIn } from "../../../core/records/git.ts";
 import { objectChanges } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
-import { pastChangesPort } from "../../../dispatch/request/past-changes.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
-import { isApplied } from "../../../kubernetes/edits.ts";
-import { isSuspended, syncsByItself } from "../../../kubernetes/gitops/app.ts";
-import { readLive } from "../../../kubernetes/live/live.ts";
+import { syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { suspendCommand } from "../../../kubernetes/live/suspension.ts";
-import { type App, readOwner } from "./apps.ts";
+import type { App } from "./apps.ts";
 import { atOnce } from "./at-once.ts";
+import { type Checkout, withCheckout } from "./checkout.ts";
 import { planCommit } from "./commit.ts";
 import { asCommitted, commitDraft } from "./draft.ts";
-import { followedBy, reaches } from "./follows.ts";
+import { type Deployed, findApp } from "./find-app.ts";
+import { decideFromGit, formatDifferences, isInCluster } from "./present-values.ts";
 
-export async function routeViaGit(deps: Deps, input: OwnerInput): Promise<DryRunDraft | Refusal | null> {
-  const { edits, clusters, commandContext } = input;
-  if (isRefusal(input.direct) || !mayCommit(input)) return null;
-  const { draft, changes } = input.direct;
-  const [direct] = objectChanges(changes);
-  const repositories = deps.systems.repositories().filter((one) => reaches(one, edits.object.cluster));
-  const cluster = clusters.get(edits.object.cluster);
-  if (direct === undefined || cluster === null || repositories.length === 0) return null;
-  const owners = await readOwners(input, cluster);
-  if (isRefusal(owners)) return owners;
-  if (owners === null || !isFromGit(owners.app, edits)) return null;
-  const { app, parent } = owners;
-  // The values of a HelmRelease are in the files of the app above it.
-  const order = app.object.kind === "HelmRelease" ? [parent, app] : [app, parent];
-  const [source] = order.flatMap((one) =>
-    one ? followedBy(one, repositories).map((of) => ({ ...of, app: one })) : [],
-  );
-  if (source === undefined) return null;
-  // Before Argo CD 3.1, a suspended app looks like one without automatic sync.
-  const held = await pastChangesPort(deps).held();
-  if (held.some(({ object }) => object.uid === app.ref.uid && fullName(object) === fullName(app.ref))) return null;
-  const { suspendedAhead } = commandContext;
-  if (suspendedAhead?.includes(fullName(app.ref))) return null;
-  // A step that has nothing to change today is a commit on the day that it has.
-  if (suspendedAhead !== undefined && fieldDifferences(direct.before, direct.after).length === 0)
-    return { changes, draft: asCommitted(draft, direct, source.repository.settings.delivery) };
-  const fields = edits.fields.filter((edit) => !isApplied(direct.before, edit));
-  const commit = await planCommit(deps, { ...input, cluster, direct, app, parent, source }, fields);
-  const routed = isRefusal(commit)
-    ? commit
-    : draft.isAtOnce === true && syncsByItself(app.object)
-      ? await atOnce({ ...input, draft, changes }, { ...commit, cluster, app })
-      : commitDraft(input.direct, commit);
-  if (!isRefusal(routed)) return routed;
-  if (commandContext.owner === "git") return { ...routed, isOfCommit: true };
-  // A rollback stays possible while the Git host is down. So does a change that no app undoes by itself.
-  const mayBeDirect = draft.restores !== undefined || !syncsByItself(app.object);
-  if (!mayBeDirect || commandContext.approved !== undefined) return withWayOut(routed, app);
-  return { changes, draft: { ...draft, highlights: [...(draft.highlights ?? []), `No commit: ${routed.message}`] } };
+type Input = OwnerInput & Deployed;
+type Routed = DryRunDraft | Refusal | null;
+
+export async function routeViaGit(deps: Deps, asked: OwnerInput): Promise<Routed> {
+  const { direct, commandContext } = asked;
+  const deployed = mayCommit(asked) ? await findApp(deps, asked) : null;
+  if (deployed === null || isRefusal(deployed)) return deployed;
+  const input = { ...asked, ...deployed };
+  const { app, source } = deployed;
+  if (commandContext.suspendedAhead?.includes(fullName(app.ref))) return null;
+  if (app.isSuspended && !mayCommitWhileSuspended(asked)) return null;
+  if (commandContext.suspendedAhead !== undefined && !isRefusal(direct)) {
+    const [change] = objectChanges(direct.changes);
+    // A step that has nothing to change today is a commit on the day that it has.
+    if (change !== undefined && fieldDifferences(change.before, change.after).length === 0)
+      return { ...direct, draft: asCommitted(direct.draft, change, source.repository.settings.delivery) };
+  }
+  const read = await withCheckout(deps, input, async (git) => ({ routed: await planFromGit(deps, input, git) }));
+  if (!isRefusal(read)) return read.routed;
+  if (!isRefusal(direct) || commandContext.approved !== undefined) return withoutCommit(input, read);
+  return { ...direct, message: `${direct.message} Git may have something else: ${read.message}` };
 }
 
-/** A request keeps the way that was approved. Ahead of a run, an earlier step may suspend the app. */
-function mayCommit({ commandContext: { approved, isAhead, suspendedAhead } }: OwnerInput): boolean {
-  if (isAhead === true && suspendedAhead === undefined) return false;
+/** A request keeps the way that was approved. Ahead of a run, an earlier step may suspend the app or change the value. */
+function mayCommit({ direct, commandContext: { approved, isAhead, suspendedAhead } }: OwnerInput): boolean {
+  if (isAhead === true && (suspendedAhead === undefined || isRefusal(direct))) return false;
   return approved === undefined || commitIn(approved) !== undefined;
 }
 
-async function readOwners(
-  { clusters, edits: { object } }: OwnerInput,
-  cluster: Cluster,
-): Promise<{ readonly app: App; readonly parent: App | null } | null | Refusal> {
-  const live = await readLive(clusters, object);
-  const app = isRefusal(live) ? live : await readOwner(cluster, live);
-  if (app === null || isRefusal(app)) return app;
-  const parent = await readOwner(cluster, app);
-  return isRefusal(parent) ? parent : { app, parent };
+/**
+ * People suspend an app to change the cluster directly, so only what the cluster has already is committed. That may
+ * also be so for a rollback whose previous revision is bad. A run's approvers were told that its step stays direct.
+ */
+function mayCommitWhileSuspended({ direct, commandContext: { isStep, isAhead } }: OwnerInput): boolean {
+  if (isStep === true || isAhead === true) return false;
+  if (isRefusal(direct)) return true;
+  return direct.draft.restores !== undefined && direct.draft.risks.some(({ kind }) => kind === "bad-revision");
 }
 
-/** People suspend an app to change the cluster directly, and tell it to ignore the replicas that something else sets. */
-function isFromGit({ object: app }: App, { object, fields }: Edits): boolean {
-  const ignoresReplicas = listAt(app, "spec", "ignoreDifferences").some(
-    (rule) =>
-      ["*", object.kind.kind].includes(textAt(rule, "kind")) &&
-      ["", object.name].includes(textAt(rule, "name")) &&
-      [...listAt(rule, "jsonPointers"), ...listAt(rule, "jqPathExpressions")].some((one) =>
-        /^[./]spec[./]replicas$/.test(textAt(one)),
-      ),
-  );
-  return !isSuspended(app) && !(ignoresReplicas && fields.some(({ path }) => startsWith(path, replicasPath)));
+async function planFromGit(deps: Deps, input: Input, git: Checkout): Promise<Routed> {
+  const { direct, app, live, cluster } = input;
+  const decided = await decideFromGit(input, live, git.declared);
+  if (isRefusal(decided)) return decided;
+  const isThere = isInCluster(decided, live);
+  if (app.isSuspended && !isThere) return null;
+  const commit = await planCommit(deps, { ...input, decided }, git);
+  if (isRefusal(commit)) {
+    const message = `The cluster has this already, and Git does not. ${commit.message}`;
+    return withoutCommit(input, isThere && commit.code !== "already-so" ? { ...commit, message } : commit);
+  }
+  const highlights = [...(decided.draft.highlights ?? []), ...formatDifferences(decided, live, git.declared)];
+  const planned = { ...decided, draft: { ...decided.draft, highlights } };
+  if (isRefusal(direct) || isThere || direct.draft.isAtOnce !== true || !syncsByItself(app.object))
+    return commitDraft(planned, commit);
+  const both = await atOnce({ ...input, ...planned, changes: direct.changes }, { ...commit, cluster, app });
+  return isRefusal(both) ? withoutCommit(input, both) : both;
+}
+
+function withoutCommit({ direct, app, commandContext }: Input, why: Refusal): Routed {
+  if (commandContext.owner === "git") return { ...why, isOfCommit: true };
+  if (isRefusal(direct)) return why;
+  const { draft } = direct;
+  // A rollback stays possible while the Git host is down. So does a change that no app undoes by itself.
+  const mayBeDirect = draft.restores !== undefined || !syncsByItself(app.object);
+  if (!mayBeDirect || commandContext.approved !== undefined) return withWayOut(why, app);
+  return { ...direct, draft: { ...draft, highlights: [...(draft.highlights ?? []), `No commit: ${why.message}`] } };
 }
 
 function withWayOut(refusal: Refusal, app: App): Refusal {

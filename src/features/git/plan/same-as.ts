@@ -2,6 +2,7 @@
 
 import { placesOfChange } from "../../../changes/object-places.ts";
 import { isReleaseField } from "../../../changes/release-fields.ts";
+import { mapAt, numberAt } from "../../../core/json/json.ts";
 import { exactName } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import type { CommitChange } from "../../../core/records/git.ts";
@@ -14,11 +15,13 @@ interface Reach {
   readonly syncs: readonly PreviewedChange[];
   /** The configuration names the place. Only then can the commit change more than follows from the typed command. */
   readonly isAtPlace: boolean;
+  /** Of the typed workload, where its change starts from another number. A rule's bounds hold for both steps. */
+  readonly replicasInGit?: number | undefined;
 }
 
 export function sameAsOf(
   { objects, waiting }: Pick<CommitChange, "objects" | "waiting">,
-  { syncs, isAtPlace }: Reach,
+  { syncs, isAtPlace, replicasInGit }: Reach,
   clusters: Clusters,
 ): readonly SameAs[] {
   const placesOf = (change: PreviewedChange) =>
@@ -31,7 +34,13 @@ export function sameAsOf(
     { verb: "sync", args: { target: exactName(one.object) }, places: placesOf(one) },
     { verb: "apply", args: { cluster: one.object.cluster }, places: placesOf(one) },
   ]);
-  return [...applied, ...synced];
+  const scaled = objects.slice(0, 1).flatMap((typed) => {
+    if (replicasInGit === undefined) return [];
+    const before = { ...typed.before, spec: { ...mapAt(typed.before, "spec"), replicas: replicasInGit } };
+    const args = { target: exactName(typed.object), replicas: String(numberAt(typed.after, 0, "spec", "replicas")) };
+    return [{ verb: "scale", args, places: placesOf({ ...typed, before }) }];
+  });
+  return [...applied, ...synced, ...scaled];
 }
 
 /** Images and replicas are decided as `set image` and `scale` anyway. */

@@ -5,7 +5,7 @@ import type { RenderedApp, RenderJob, Tree } from "../../../core/ports/rendering
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { type Branch, branchNamed, type Followed, followedBy, isOnBranch } from "./follows.ts";
 
-export interface Checkout {
+interface Sources {
   readonly branch: Branch;
   readonly app: RenderedApp;
   readonly repositories: readonly GitRepository[];
@@ -13,7 +13,7 @@ export interface Checkout {
 
 /** The first tree is the branch at `branch.commit`. A source at a tag gets none, so the renderer refuses its app. */
 export async function withTrees<T>(
-  { branch, app, repositories }: Checkout,
+  { branch, app, repositories }: Sources,
   use: (trees: RenderJob["trees"]) => Promise<T | Refusal>,
 ): Promise<T | Refusal> {
   const { repository } = branch;

@@ -5,7 +5,7 @@ import type { JsonObject } from "../../../../src/core/json/json.ts";
 import type { Clusters } from "../../../../src/core/ports/clusters.ts";
 import type { GitRepository } from "../../../../src/core/ports/git.ts";
 import { type FieldPath, podSpecPath, replicasPath } from "../../../../src/core/records/edit.ts";
-import { isRefusal } from "../../../../src/core/refusal.ts";
+import { isRefusal, refuse } from "../../../../src/core/refusal.ts";
 import { routeViaGit } from "../../../../src/features/git/plan/route.ts";
 import {
   application,
@@ -26,6 +26,8 @@ interface Case {
   readonly path?: FieldPath;
   readonly app?: JsonObject;
   readonly draft?: object;
+  /** The cluster has three replicas already. */
+  readonly isThere?: true;
   readonly commandContext?: object;
   readonly repositories?: readonly GitRepository[];
   readonly temporaryChanges?: readonly object[];
@@ -34,6 +36,8 @@ interface Case {
 const scale = changeFrom(deployment(2), deployment(3), "scale");
 const unreachable = (over: Partial<GitRepository> = {}) => repositoryWith({ head: async () => hostDown, ...over });
 const shopWith = (spec: JsonObject) => application("shop", spec);
+const suspended = shopWith({ syncPolicy: { automated: { enabled: false } } });
+const alreadySo = refuse("already-so", "web already has 3 replicas.", "Are they ready? `/ops status web`");
 const manual = shopWith({ syncPolicy: {} });
 const unreadable = (kind: string) => clustersWith([deployment(2), application("shop")], { unreadable: kind });
 
@@ -41,10 +45,14 @@ const unreadable = (kind: string) => clustersWith([deployment(2), application("s
 async function route({ app = application("shop"), repositories = [unreachable()], ...of }: Case) {
   const edits = { object: scale.object, fields: [{ path: of.path ?? replicasPath, before: 2, after: 3 }] };
   const direct = { draft: { changes: [scale], edits, risks: [], ...of.draft }, changes: [scale] };
+  let decisions = 0;
   const input = {
     edits,
-    direct,
-    decideFrom: async () => direct,
+    direct: of.isThere ? alreadySo : direct,
+    decideFrom: async () => {
+      decisions += 1;
+      return direct;
+    },
     clusters: of.clusters ?? clustersWith([deployment(2), app]),
     commandContext: of.commandContext ?? {},
     digestKey: "key",
@@ -55,7 +63,7 @@ async function route({ app = application("shop"), repositories = [unreachable()]
     renderer: { render: async () => [deployment(3)] },
   };
   const routed = await routeViaGit(deps as never, input as never);
-  return { routed, isUntouched: routed === null };
+  return { routed, decisions, isUntouched: routed === null };
 }
 
 const refusalFor = async (of: Case) => refusalIn((await route(of)).routed);
@@ -75,7 +83,13 @@ const direct: Readonly<Record<string, Case>> = {
   },
   "a change of a workload that no app deploys": { clusters: clustersWith([deployment(2)]) },
   "a change whose app follows another repository": { repositories: [unreachable({ matches: () => false })] },
-  "a change whose app is suspended": { app: shopWith({ syncPolicy: { automated: { enabled: false } } }) },
+  "a change whose app is suspended": { app: suspended },
+  "a run's step whose app is suspended, even if the cluster has its value,": {
+    app: suspended,
+    isThere: true,
+    commandContext: { isStep: true },
+  },
+  "a rollback to a good revision whose app is suspended": { ...rollback, app: suspended },
   "a change whose app the bot has suspended by removing its automatic sync": {
     app: manual,
     temporaryChanges: suspensionOf(manual),
@@ -147,4 +161,21 @@ test("a suspension counts neither for an app that was created again, nor for a c
     }));
     assert.equal((await refusalFor({ temporaryChanges })).message, hostDown.message);
   }
+});
+
+test("what the cluster has already is not called settled in Git while Git can't be read", async () => {
+  const { code, message } = await refusalFor({ isThere: true, app: suspended });
+  assert.deepEqual(
+    [code, message],
+    ["already-so", `${alreadySo.message} Git may have something else: ${hostDown.message}`],
+  );
+  const approved = [{ kind: "commit" }];
+  assert.deepEqual(await refusalFor({ isThere: true, app: suspended, commandContext: { approved } }), hostDown);
+});
+
+test("a commit that an earlier version planned is not decided again from Git's values", async () => {
+  const decisionsFor = async (commit: object) =>
+    (await route({ repositories: [repositoryWith()], commandContext: { approved: [commit] } })).decisions;
+  assert.equal(await decisionsFor({ kind: "commit" }), 0);
+  assert.equal(await decisionsFor({ kind: "commit", startsFromGit: true }), 1);
 });

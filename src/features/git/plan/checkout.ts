@@ -1,0 +1,79 @@
+// Checks out the branch that would get a commit, and renders the edited object as Git has it now.
+
+import { at, textAt } from "../../../core/json/json.ts";
+import { containerEntries } from "../../../core/kube/containers.ts";
+import { fullName } from "../../../core/kube/kube.ts";
+import type { OwnerInput } from "../../../core/ports/owner.ts";
+import type { RenderJob } from "../../../core/ports/rendering.ts";
+import { type Declared, podSpecPath } from "../../../core/records/edit.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import type { Deps } from "../../../dispatch/deps.ts";
+import { valueAt } from "../../../kubernetes/edits.ts";
+import { comparedRevision, syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
+import type { WantedField } from "../../../kubernetes/locate/fields.ts";
+import { type OpenSearch, openSearch } from "../locate/locate.ts";
+import { type App, readFollowers } from "./apps.ts";
+import type { Deployed } from "./find-app.ts";
+import { type Branch, branchOf, followedBy, isOnBranch } from "./follows.ts";
+import { withTrees } from "./trees.ts";
+
+export interface Checkout {
+  readonly branch: Branch;
+  readonly trees: RenderJob["trees"];
+  /** null if it does not follow the branch. */
+  readonly parent: App | null;
+  /** All apps that follow the branch. */
+  readonly apps: readonly App[];
+  /** The configuration names a place for the object. */
+  readonly isAtPlace: boolean;
+  readonly search: OpenSearch;
+  readonly declared: Declared;
+}
+
+/** Refuses where Git's present values can't be read. The files last until `use` has ended. */
+export async function withCheckout<T>(
+  deps: Deps,
+  input: OwnerInput & Deployed,
+  use: (checkout: Checkout) => Promise<T>,
+): Promise<T | Refusal> {
+  const { app, source } = input;
+  const branch = await branchOf(source, source.app.object);
+  if (isRefusal(branch)) return branch;
+  const followers = await readFollowers(input.clusters, branch);
+  if (isRefusal(followers)) return followers;
+  const follows = (one: App) =>
+    followedBy(one, [branch.repository]).some(({ revision }) => isOnBranch(branch, revision));
+  const parent = input.parent !== null && follows(input.parent) ? input.parent : null;
+  const own = parent === null ? [app] : [app, parent];
+  const others = followers.filter(({ ref }) => !own.some((one) => fullName(one.ref) === fullName(ref)));
+  const { cluster, namespace, name, kind } = input.edits.object;
+  const places = branch.repository.settings.places.filter((one) => one.workload === `${cluster}:${namespace}/${name}`);
+  const workload = { group: kind.group, kind: kind.kind, namespace: namespace ?? "", name };
+  return withTrees({ branch, app, repositories: deps.systems.repositories() }, async (trees) => {
+    const { renderer, manifests } = deps;
+    const search = openSearch({ renderer, manifests, trees, app, parent, others, workload, places });
+    const object = await search.present(fieldsToRead(input));
+    if (isRefusal(object)) return object;
+    const declared = { object, isAhead: !hasDeployed(source.app, branch.commit) };
+    return use({ branch, trees, parent, apps: [...own, ...others], isAtPlace: places.length > 0, search, declared });
+  });
+}
+
+/** They tell the search whether the parent's files may hold newer values. A rollback may have no edits yet. */
+function fieldsToRead({ edits, live }: OwnerInput & Deployed): readonly WantedField[] {
+  if (edits.fields.length > 0) return edits.fields.map(({ path, after }) => ({ path, value: after }));
+  return containerEntries(valueAt(live.object, podSpecPath), "app-first").map(({ list, container }) => ({
+    path: [...podSpecPath, list, { name: textAt(container, "name") }, "image"],
+    value: textAt(container, "image"),
+  }));
+}
+
+/** A chart's version names a commit by twelve digits. */
+function hasDeployed({ object }: App, commit: string): boolean {
+  const revisions = [
+    syncedRevisions(object).at(-1) ?? "",
+    at(object, "status", "sync", "status") === "Synced" ? comparedRevision(object) : "",
+    textAt(object, "status", object.kind === "HelmRelease" ? "lastAttemptedRevision" : "lastAppliedRevision"),
+  ];
+  return revisions.some((revision) => revision.includes(commit.slice(0, 12)));
+}

@@ -1,0 +1,66 @@
+// Takes Git's values as the present ones where the cluster has others, and says how the two differ.
+
+import type { Json } from "../../../core/json/json.ts";
+import type { DryRunDraft, OwnerInput } from "../../../core/ports/owner.ts";
+import { type Declared, type Edit, type FieldPath, itemName, podSpecPath } from "../../../core/records/edit.ts";
+import { commitIn } from "../../../core/records/git.ts";
+import { isRefusal, type Refusal } from "../../../core/refusal.ts";
+import { visible } from "../../../core/text/visible.ts";
+import { editsByManifest, isApplied, isSameValue, valueAt } from "../../../kubernetes/edits.ts";
+import { shortImage } from "../../../kubernetes/images.ts";
+import type { Live } from "../../../kubernetes/live/live.ts";
+
+/** A commit that an earlier version planned from the cluster's values is planned again in that way, and keeps its digest. */
+export function startsFromGit({ direct, commandContext }: Pick<OwnerInput, "direct" | "commandContext">): boolean {
+  const approved = commitIn(commandContext.approved ?? []);
+  return approved === undefined || approved.startsFromGit === true || isRefusal(direct);
+}
+
+export async function decideFromGit(input: OwnerInput, live: Live, declared: Declared): Promise<DryRunDraft | Refusal> {
+  const { direct, edits } = input;
+  if (isRefusal(direct)) return input.decideFrom(declared);
+  const differs =
+    edits.fields.some(({ path, before }) => !isSameValue(path, before, valueAt(declared.object, path))) ||
+    // Which revision came before depends on the whole pod.
+    (direct.draft.restores !== undefined &&
+      editsByManifest(valueAt(live.object, podSpecPath), valueAt(declared.object, podSpecPath), podSpecPath).length >
+        0);
+  return differs && startsFromGit(input) ? input.decideFrom(declared) : direct;
+}
+
+export function isInCluster({ draft }: DryRunDraft, live: Live): boolean {
+  const fields = draft.edits?.fields ?? [];
+  return fields.length > 0 && fields.every((edit) => isApplied(live.object, edit));
+}
+
+const maxNamed = 3;
+
+/** Lines for the card. None where Git and the cluster agree. */
+export function formatDifferences(decided: DryRunDraft, live: Live, { isAhead }: Declared): readonly string[] {
+  const fields = decided.draft.edits?.fields ?? [];
+  const differing = fields.filter(({ path, before }) => !isSameValue(path, before, valueAt(live.object, path)));
+  if (differing.length === 0) return [];
+  const named = differing.slice(0, maxNamed).map((edit) => formatField(edit, valueAt(live.object, edit.path)));
+  const more = differing.length > maxNamed ? [`${differing.length - maxNamed} more`] : [];
+  const heading = isAhead ? "Git is ahead of the cluster" : "Git and the cluster differ";
+  return [
+    visible(`${heading}: ${[...named, ...more].join("; ")}.`),
+    ...(isInCluster(decided, live) ? ["The cluster has the new values already. The commit makes them last."] : []),
+  ];
+}
+
+/** Any value but an image or a count may be a secret. */
+function formatField({ path, before }: Edit, inCluster: Json | undefined): string {
+  const field = path.at(-1);
+  const isShown = (field === "image" && path.length === podSpecPath.length + 3) || path.join() === "spec,replicas";
+  if (!isShown) return `${fieldName(path)} is not the same`;
+  const [git, cluster] = [before, inCluster].map((value) => shortImage(String(value ?? "not set")));
+  const subject = field === "image" ? `the image of ${itemName(path)} is` : "the replicas are";
+  return `${subject} ${git} in Git and ${cluster} in the cluster`;
+}
+
+const fieldName = (path: FieldPath): string =>
+  path
+    .slice(-3)
+    .map((step) => (typeof step === "object" ? step.name : step))
+    .join(".");

@@ -1,0 +1,89 @@
+// Tests the calls that edits become in the cluster. Waiting requests are bound to these bytes.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { changeForEdits } from "../../src/commands/cluster/edits/call.ts";
+import type { Json, JsonObject } from "../../src/core/json/json.ts";
+import { type FieldPath, invertEdits, podSpecPath } from "../../src/core/records/edit.ts";
+import { applyEdits, editsBetween, editsByManifest, valueAt } from "../../src/kubernetes/edits.ts";
+
+const app: FieldPath = [...podSpecPath, "containers", { name: "app" }];
+const [a, b] = [
+  { name: "A", value: "1" },
+  { name: "B", value: "2" },
+];
+const workload = (container: JsonObject): JsonObject => ({
+  spec: { template: { spec: { containers: [{ name: "proxy" }, { name: "app", image: "app:1", ...container }] } } },
+});
+const pointer = "/spec/template/spec/containers/1";
+const isApp = { op: "test", path: `${pointer}/name`, value: "app" };
+
+function bodyFor(
+  object: JsonObject,
+  wanted: readonly (readonly [FieldPath, Json | undefined])[],
+  group = "apps",
+): Json {
+  const ref = { kind: { group, version: "v1", resource: "things", namespaced: true }, namespace: "shop", name: "web" };
+  const edits = wanted.map(([path, after]) => ({ path, before: valueAt(object, path), after }));
+  return changeForEdits({ object, ref } as never, edits).call.body;
+}
+
+test("a value is replaced by kubectl's patch, and by a JSON patch in a custom kind", () => {
+  const wanted = [[[...app, "image"], "app:2"]] as const;
+  assert.equal(
+    JSON.stringify(bodyFor(workload({}), wanted)),
+    '{"spec":{"template":{"spec":{"containers":[{"name":"app","image":"app:2"}]}}}}',
+  );
+  assert.deepEqual(bodyFor(workload({}), wanted, "argoproj.io"), [
+    isApp,
+    { op: "add", path: `${pointer}/image`, value: "app:2" },
+  ]);
+  assert.deepEqual(bodyFor({ spec: { maxReplicas: 3 } }, [[["spec", "maxReplicas"], 9]], "autoscaling"), {
+    spec: { maxReplicas: 9 },
+  });
+});
+
+test("an item is added at the end of its list, which is created if need be", () => {
+  const variable = (one: typeof a) => [[...app, "env", { name: one.name }], one] as const;
+  assert.deepEqual(bodyFor(workload({}), [variable(a), variable(b)]), [
+    isApp,
+    { op: "add", path: `${pointer}/env`, value: [a] },
+    isApp,
+    { op: "add", path: `${pointer}/env/-`, value: b },
+  ]);
+  assert.deepEqual(bodyFor(workload({ resources: {} }), [[[...app, "resources", "limits", "memory"], "1Gi"]]), [
+    isApp,
+    { op: "add", path: `${pointer}/resources/limits`, value: { memory: "1Gi" } },
+  ]);
+});
+
+test("a removal tests the item's name, at the index that it has by then", () => {
+  const removals = [a, b].map(({ name }) => [[...app, "env", { name }], undefined] as const);
+  const removal = (value: string) => [
+    isApp,
+    { op: "test", path: `${pointer}/env/0/name`, value },
+    { op: "remove", path: `${pointer}/env/0` },
+  ];
+  assert.deepEqual(bodyFor(workload({ env: [a, b] }), removals), [...removal("A"), ...removal("B")]);
+  assert.deepEqual(bodyFor({ data: { "a/b~": "1" } }, [[["data", "a/b~"], undefined]], ""), [
+    { op: "remove", path: "/data/a~1b~0" },
+  ]);
+});
+
+test("the edits between two objects lead from one to the other, and their inverse leads back", () => {
+  const objects = [{}, { env: [a] }, { env: [{ ...a, value: "3" }, b], args: ["x"] }, { args: ["y", "z"] }].map(
+    workload,
+  );
+  for (const from of objects)
+    for (const to of objects) {
+      const edits = editsBetween(from, to);
+      assert.deepEqual([applyEdits(from, edits), applyEdits(to, invertEdits(edits))], [to, from]);
+    }
+});
+
+test("defaults, empty values and another spelling of a quantity are no difference from a manifest", () => {
+  const stored = workload({ imagePullPolicy: "Always", resources: { limits: { cpu: "500m" } } });
+  const manifest = workload({ image: "app:2", tty: false, env: [], resources: { limits: { cpu: 0.5 }, requests: {} } });
+  assert.deepEqual(editsByManifest(stored, manifest, []), [
+    { path: [...app, "image"], before: "app:1", after: "app:2" },
+  ]);
+});
