@@ -2,7 +2,7 @@
 // Each acts at its interval, on request or on a new revision, and leaves the status of a suspended object unchanged.
 
 import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
-import { readDuration } from "../../src/core/verbs/params.ts";
+import { readDuration } from "../../src/core/verbs/read-args.ts";
 import { type GitOpsContext, marked, timestamp } from "./context.ts";
 import { type Remotes, remotes as sampleRemotes } from "./flux-seed.ts";
 

@@ -1,9 +1,10 @@
 // Simulates what Spark and the kubelet do during a run.
 // A job declares its needs in sparkConf: `spark.demo.needs: executor overhead 1g`, or `for ever`.
 import { type JsonObject, listAt, mapAt, textAt } from "../../src/core/json/json.ts";
-import { appLabel, driverOf, executorsOf, type Role, submissionOf } from "../../src/kubernetes/spark/application.ts";
+import { appLabel, type Role } from "../../src/kubernetes/spark/application.ts";
 import { sparkMiB } from "../../src/kubernetes/spark/memory.ts";
 import { sizeOf } from "../../src/kubernetes/spark/size.ts";
+import { driverOf, executorsOf, submissionOf } from "../../src/kubernetes/spark/state.ts";
 import { apiTime } from "../cluster/object.ts";
 import { abortFrames, shutdownLines, taskLines } from "./log-lines.ts";
 

@@ -2,8 +2,9 @@
 // It is pure, so it can run against any API server.
 import { canonicalJson } from "../../src/core/json/digest.ts";
 import { type JsonObject, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
-import { hasEnded, isSuspended, stateOf } from "../../src/kubernetes/spark/application.ts";
+import { isSuspended } from "../../src/kubernetes/spark/application.ts";
 import { sizeOf } from "../../src/kubernetes/spark/size.ts";
+import { hasEnded, stateOf } from "../../src/kubernetes/spark/state.ts";
 import { apiTime } from "../cluster/object.ts";
 import { ended, type Observed, type Step, started, submitted } from "./job.ts";
 

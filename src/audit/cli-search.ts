@@ -6,7 +6,7 @@ import { plainText, plainTime } from "../core/messages/plain-text.ts";
 import type { AuditAnswer, AuditQuestion } from "../core/ports/requests.ts";
 import type { AuditFilter, AuditRecord } from "../core/records/audit.ts";
 import { isRefusal } from "../core/refusal.ts";
-import { readDuration } from "../core/verbs/params.ts";
+import { readDuration } from "../core/verbs/read-args.ts";
 import type { CliResult } from "./cli-inputs.ts";
 import { AuditUsageError, type Flags, type Inputs } from "./cli-inputs.ts";
 import { searchRecords } from "./sentences/search.ts";

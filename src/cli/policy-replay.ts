@@ -9,7 +9,7 @@ import type { AuditRecord } from "../core/records/audit.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
-import { readDuration } from "../core/verbs/params.ts";
+import { readDuration } from "../core/verbs/read-args.ts";
 import { UsageError } from "./args.ts";
 import { readStoredAuditLines } from "./audit.ts";
 import { configFile, readConfig } from "./settings.ts";

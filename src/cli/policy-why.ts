@@ -10,7 +10,7 @@ import { assurances } from "../core/person.ts";
 import type { SimulatedRequest } from "../core/policy/policy-case.ts";
 import type { RiskKind } from "../core/policy/risk.ts";
 import { ciResults } from "../core/records/ci.ts";
-import { severities } from "../core/records/incident.ts";
+import { severities } from "../core/records/incident-status.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { visible } from "../core/text/visible.ts";
 import { parseDuration } from "../core/time/duration.ts";

@@ -11,7 +11,7 @@ import { type GrantResource, grantResources } from "../core/records/access.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { systemClock } from "../core/time/system-clock.ts";
-import { readDuration } from "../core/verbs/params.ts";
+import { readDuration } from "../core/verbs/read-args.ts";
 import { type Reaper, reapOnce, startReaper } from "../features/access/reaper/reap.ts";
 import { connect } from "../integrations/kubernetes/connect.ts";
 import { GrantObjects } from "../integrations/kubernetes/grant-objects.ts";

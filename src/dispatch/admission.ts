@@ -14,11 +14,11 @@ import type { Request } from "../core/records/request.ts";
 import type { TemporaryChange } from "../core/records/temporary-change.ts";
 import { withoutAllocated } from "../kubernetes/allocated.ts";
 import { fieldDifferences } from "../kubernetes/diff.ts";
-import { carriesToken } from "../kubernetes/gitops/operation.ts";
+import { carriesToken } from "../kubernetes/gitops/stop-operation.ts";
 import { normalizeForChange } from "../kubernetes/normalise.ts";
 import { splitPatch } from "../kubernetes/routes.ts";
+import { clusterConfig } from "./cluster-config.ts";
 import type { Deps } from "./deps.ts";
-import { clusterConfig } from "./deps.ts";
 import { startedSyncOf, stopPrefix } from "./syncs/started.ts";
 
 export interface Admission {

@@ -1,6 +1,6 @@
 // The dependencies that dispatch needs, supplied at start-up.
 
-import type { ClusterConfig, Config } from "../core/config/config.ts";
+import type { Config } from "../core/config/config.ts";
 import type { RandomBytes } from "../core/ids.ts";
 import type { ClusterNames } from "../core/kube/access.ts";
 import type { Message } from "../core/messages/message.ts";
@@ -120,7 +120,3 @@ export interface PendingStepUp {
  * checks everything again. Calling this twice makes two offers, and at most one becomes a vote.
  */
 export type StepUpOffer = (asked: PendingStepUp) => Promise<Message | Refusal>;
-
-export function clusterConfig(deps: Pick<Deps, "config">, name: string): ClusterConfig | undefined {
-  return deps.config.clusters.find((cluster) => cluster.name === name);
-}

@@ -16,10 +16,10 @@ import {
   type RollbackRoute,
   rolloutRollbackRoute,
 } from "../kubernetes/gitops/rollback-route.ts";
-import { undoTarget } from "../kubernetes/history.ts";
 import { readLive } from "../kubernetes/live/live.ts";
 import { provenOwner } from "../kubernetes/live/owners.ts";
 import { listRevisions } from "../kubernetes/live/revisions.ts";
+import { undoTarget } from "../kubernetes/revisions/undo-target.ts";
 import { isHarder, prospectOf } from "./decide/prospect.ts";
 import type { ExecutionDeps } from "./handling.ts";
 import { planWithOptionalFetch } from "./optional-fetch.ts";

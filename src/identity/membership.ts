@@ -6,7 +6,7 @@ import { groupsAbove } from "../core/policy/groups.ts";
 import type { GroupConfig } from "../core/policy/policy.ts";
 import type { GroupMembershipStatus } from "../core/ports/identity.ts";
 import { signInAgainHint } from "../core/sign-in-again.ts";
-import { formatMinutesToDays } from "../core/time/duration.ts";
+import { formatMinutesToDays } from "../core/time/format-age.ts";
 
 export interface MembershipFacts {
   readonly groups: readonly GroupConfig[];

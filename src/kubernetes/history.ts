@@ -1,9 +1,7 @@
-// Reads a workload's revisions and picks the target of an undo, as kubectl rollout history and undo do.
-import { canonicalJson } from "../core/json/digest.ts";
+// Reads a workload's revisions, as kubectl rollout history does.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../core/json/json.ts";
 import { listContainers } from "../core/kube/containers.ts";
-import { type Refusal, refuse } from "../core/refusal.ts";
-import { lastAppliedAnnotation, normalizeObject } from "./normalise.ts";
+import { normalizeObject } from "./normalise.ts";
 
 export interface Revision {
   readonly revision: number;
@@ -26,17 +24,7 @@ export interface Revision {
 }
 
 const hashLabel = "pod-template-hash";
-const revisionAnnotation = "deployment.kubernetes.io/revision";
-
-/** kubectl pkg/util/deployment annotationsToSkip: of an undo, these stay as the Deployment has them. */
-const keptAnnotations: ReadonlySet<string> = new Set([
-  lastAppliedAnnotation,
-  revisionAnnotation,
-  "deployment.kubernetes.io/revision-history",
-  "deployment.kubernetes.io/desired-replicas",
-  "deployment.kubernetes.io/max-replicas",
-  "deprecated.deployment.rollback.to",
-]);
+export const revisionAnnotation = "deployment.kubernetes.io/revision";
 
 /** A Deployment's revisions, oldest first, among the ReplicaSets of its namespace. One without a readable revision is left out. */
 export function deploymentRevisions(
@@ -81,11 +69,6 @@ function readyPodsOf({ status }: JsonObject, kept: JsonObject): Pick<Revision, "
 
 const restartAnnotation = "kubectl.kubernetes.io/restartedAt";
 
-/** Whether two templates start the same pods, ignoring the restart timestamp. */
-export function startsTheSame(a: JsonObject, b: JsonObject): boolean {
-  return canonicalJson(withoutRestartTime(a)) === canonicalJson(withoutRestartTime(b));
-}
-
 /** A template without the date that a restart writes. */
 export function withoutRestartTime(template: JsonObject): JsonObject {
   const { [restartAnnotation]: _at, ...annotations } = mapAt(template, "metadata", "annotations");
@@ -96,58 +79,12 @@ export function withoutRestartTime(template: JsonObject): JsonObject {
   });
 }
 
-/**
- * Among the revisions that differ from this template, returns the newest with ready pods, else the newest, else null.
- */
-export function lastReady(revisions: readonly Revision[], template: JsonObject): Revision | null {
-  const others = revisions.toReversed().filter((one) => !startsTheSame(one.template, template));
-  return others.find(({ readyPods = 0 }) => readyPods > 0) ?? others[0] ?? null;
-}
-
-/**
- * The revision that an undo goes to: the second highest when none is named, else the one that has or had that number. Refuses with
- * `no-history` or `no-such-revision`, where kubectl does (polymorphichelpers/rollback.go).
- */
-export function undoTarget(revisions: readonly Revision[], toRevision: number | undefined): Revision | Refusal {
-  const list = revisions.map((one) => one.revision).join(", ");
-  if (toRevision !== undefined && toRevision !== 0) {
-    const found = revisions.find((one) => numbersOf(one).includes(toRevision));
-    if (found !== undefined) return found;
-    const message = `There is no revision ${toRevision}.`;
-    return refuse("no-such-revision", message, list === "" ? "There is no history." : `The history has ${list}.`);
-  }
-  const previous = revisions.toSorted((a, b) => b.revision - a.revision)[1];
-  if (previous !== undefined) return previous;
-  const only = list === "" ? "There is no revision history" : `There is only revision ${list}`;
-  return refuse("no-history", `${only}, so there is nothing to roll back to.`, "");
-}
-
-/** Its number, and those that it had before: an undo gives an old ReplicaSet a new one. */
-export function numbersOf({ revision, annotations }: Revision): readonly number[] {
-  const former = ["deployment.kubernetes.io", "rollout.argoproj.io"].flatMap((owner) =>
-    textAt(annotations, `${owner}/revision-history`).split(","),
-  );
-  return [...former.filter((text) => /^\d{1,15}$/.test(text)).map(Number), revision];
-}
-
 /** A template as an undo writes and compares it: without the label pod-template-hash. */
 export function withoutHash(template: JsonObject): JsonObject {
   const labels = at(template, "metadata", "labels");
   if (!isJsonObject(labels) || !Object.hasOwn(labels, hashLabel)) return template;
   const kept = Object.fromEntries(Object.entries(labels).filter(([key]) => key !== hashLabel));
   return { ...template, metadata: { ...mapAt(template, "metadata"), labels: kept } };
-}
-
-/** The annotations of a Deployment after an undo: the ReplicaSet's, except the six that stay the Deployment's own. */
-export function undoneAnnotations(deployment: JsonObject, target: Revision): JsonObject {
-  const annotations: Record<string, Json> = {};
-  for (const [key, value] of Object.entries(mapAt(deployment, "metadata", "annotations"))) {
-    if (keptAnnotations.has(key)) annotations[key] = value;
-  }
-  for (const [key, value] of Object.entries(target.annotations)) {
-    if (!keptAnnotations.has(key)) annotations[key] = value;
-  }
-  return annotations;
 }
 
 /** Whether the object's controller owner reference names the owner's uid (metav1.IsControlledBy). */
@@ -177,11 +114,4 @@ function revisionOf(source: JsonObject, revision: number, template: JsonObject, 
     annotations: mapAt(source, "metadata", "annotations"),
     data,
   };
-}
-
-/** The revision for which a ReplicaSet with these annotations was created, or "": an undo gives an old one a new number. */
-export function firstRevisionOf(annotations: JsonObject): string {
-  const owner = Object.hasOwn(annotations, revisionAnnotation) ? "deployment.kubernetes.io" : "rollout.argoproj.io";
-  const [first] = textAt(annotations, `${owner}/revision-history`).split(",");
-  return first || textAt(annotations, `${owner}/revision`);
 }

@@ -2,7 +2,8 @@
 // Source: kubernetes plugin/pkg/auth/authorizer/rbac.
 import { type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import type { Access } from "../core/kube/access.ts";
-import { type RightsRule, rulesOf } from "../core/kube/rights.ts";
+import { rulesOf } from "../core/kube/compare-rules.ts";
+import type { RightsRule } from "../core/kube/rights.ts";
 
 export interface Holder {
   /** `Group`, `User` or `ServiceAccount`. */

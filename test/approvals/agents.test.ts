@@ -2,7 +2,6 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
@@ -13,6 +12,7 @@ import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { withVotesOf } from "../../src/approvals/policy/steps.ts";
 import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { formatNeed } from "../../src/approvals/quorum/format-need.ts";
+import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { recordedQuestion } from "../../src/approvals/simulate/recorded-question.ts";
 import { PolicyReplayer } from "../../src/approvals/simulate/replay.ts";
 import { verbNames } from "../../src/commands/index.ts";

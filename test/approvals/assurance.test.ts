@@ -1,12 +1,13 @@
 // Tests the identity assurance that an approval needs, both at the vote and when execution starts.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { type Eligibility, eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
+import type { Eligibility } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { meetsStepUp } from "../../src/approvals/quorum/assurance.ts";
 import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { formatApprovalDemands } from "../../src/approvals/quorum/may-vote.ts";
+import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import { type Person, refOf } from "../../src/core/person.ts";
 import type { Requirement, StepUp } from "../../src/core/policy/policy.ts";

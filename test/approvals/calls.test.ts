@@ -2,8 +2,9 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { approversToCall, type CallFacts } from "../../src/approvals/lifecycle/approvers-to-call.ts";
-import { eligibilityOf, type LifecycleEvent } from "../../src/approvals/lifecycle/events.ts";
+import type { LifecycleEvent } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
+import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { calledText, remindButtons } from "../../src/changes/render/review.ts";
 import { asGroupName, type DelegationId } from "../../src/core/ids.ts";
 import { type Person, refOf } from "../../src/core/person.ts";

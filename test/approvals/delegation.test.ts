@@ -2,11 +2,12 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { eligibilityOf, type LifecycleContext } from "../../src/approvals/lifecycle/events.ts";
+import type { LifecycleContext } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { solve, type Voter } from "../../src/approvals/quorum/quorum.ts";
+import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { asGroupName, asHumanId, type DelegationId } from "../../src/core/ids.ts";
 import type { Loan } from "../../src/core/person.ts";
 import { type Person, refOf } from "../../src/core/person.ts";

@@ -1,9 +1,9 @@
 // Tests in which states the steps of an execution are refused, and what they put into the audit log.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { stepThrough } from "../../src/approvals/lifecycle/step-through.ts";
+import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { digestOf } from "../../src/core/json/digest.ts";
 import type { Request, StepRecord } from "../../src/core/records/request.ts";
 import {

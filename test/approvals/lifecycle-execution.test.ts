@@ -1,8 +1,9 @@
 // Tests each rule of a request's lifecycle from the last check before execution to its end.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { type Effect, eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
+import type { Effect } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
+import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import type { RequestId } from "../../src/core/ids.ts";
 import { digestOf } from "../../src/core/json/digest.ts";
 import type { Person } from "../../src/core/person.ts";

@@ -1,10 +1,11 @@
 // Tests each rule of a request's lifecycle until execution starts.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { type Effect, eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
+import type { Effect } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
+import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { digestOf } from "../../src/core/json/digest.ts";
 import { refOf } from "../../src/core/person.ts";

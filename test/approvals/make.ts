@@ -1,8 +1,8 @@
 // Builds requests, people and policies for the approval tests.
 
-import type { Stepped } from "../../src/approvals/lifecycle/events.ts";
-import { type Eligibility, eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
+import type { Eligibility, Stepped } from "../../src/approvals/lifecycle/events.ts";
 import { type OpenRequestInput, openRequest } from "../../src/approvals/lifecycle/open-request.ts";
+import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { verbTraits } from "../../src/commands/index.ts";
 import { asClusterName, asGroupName, asHumanId, type Nonce, type RequestId } from "../../src/core/ids.ts";
 import { digestOf } from "../../src/core/json/digest.ts";

@@ -2,9 +2,9 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { meetingEach, stricter } from "../../src/approvals/policy/strictest.ts";
+import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import type { Requirement } from "../../src/core/policy/policy.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import { runs } from "../support/property-runs.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
-import { type Effect, eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
+import type { Effect } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
 import { formatNeed, formatRemainingNeed } from "../../src/approvals/quorum/format-need.ts";
@@ -14,6 +14,7 @@ import {
   stagesMet,
   type Voter,
 } from "../../src/approvals/quorum/quorum.ts";
+import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { refOf } from "../../src/core/person.ts";
 import type { Need } from "../../src/core/policy/policy.ts";

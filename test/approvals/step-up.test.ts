@@ -1,12 +1,12 @@
 // Tests that a vote counts only for the rules whose step-up requirement the voter's sign-in met.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { stricter } from "../../src/approvals/policy/strictest.ts";
 import { meetsStepUp } from "../../src/approvals/quorum/assurance.ts";
 import { stepUpFor } from "../../src/approvals/quorum/step-up.ts";
+import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import type { StepUp } from "../../src/core/policy/policy.ts";
 import { checkStepUp } from "../../src/integrations/oidc/step-up.ts";
 import { ballot, cleo, context, everyone, pending } from "./fixtures.ts";

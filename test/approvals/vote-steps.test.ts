@@ -1,10 +1,11 @@
 // Tests when a vote is refused or stops counting, and what counting the votes does to a request.
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
-import { type Eligibility, eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
+import type { Eligibility } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { stepThrough } from "../../src/approvals/lifecycle/step-through.ts";
 import { countingVotes, invalidVoteReason, quorumOf } from "../../src/approvals/quorum/counting-votes.ts";
+import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import type { DelegationId } from "../../src/core/ids.ts";
 import { type Person, refOf } from "../../src/core/person.ts";
 import type { Request } from "../../src/core/records/request.ts";

@@ -9,7 +9,7 @@ import { allButtons } from "../../src/core/messages/pieces.ts";
 import type { Draft } from "../../src/core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { CommandContext } from "../../src/core/verbs/context.ts";
-import type { WorkloadWithRollouts } from "../../src/kubernetes/live/workload-ref.ts";
+import type { WorkloadWithRollouts } from "../../src/kubernetes/live/with-rollouts.ts";
 import { makePerson } from "../approvals/make.ts";
 import { kind } from "../dispatch/clusters.ts";
 

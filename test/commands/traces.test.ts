@@ -10,7 +10,7 @@ import type { Caller, Clusters } from "../../src/core/ports/clusters.ts";
 import type { Systems, TraceServer } from "../../src/core/ports/systems.ts";
 import type { FoundTrace, TraceSearch, TraceSearchQuery } from "../../src/core/ports/trace-search.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
-import { readArgs } from "../../src/core/verbs/params.ts";
+import { readArgs } from "../../src/core/verbs/read-args.ts";
 import { commandContext, plainTextOf, refusedAs } from "./make.ts";
 
 const span = {

@@ -16,7 +16,7 @@ import { systemClock } from "../../src/core/time/system-clock.ts";
 import { watchTemplate } from "../../src/dispatch/execute/watch-template.ts";
 import { throughRollouts } from "../../src/dispatch/plan/through-rollouts.ts";
 import { argoRollout } from "../../src/kubernetes/judges/argo-rollout.ts";
-import { readWithRollouts } from "../../src/kubernetes/live/workload-ref.ts";
+import { readWithRollouts } from "../../src/kubernetes/live/with-rollouts.ts";
 import { openVerbHarness, type VerbHarness } from "./harness.ts";
 import { plainTextOf } from "./make.ts";
 

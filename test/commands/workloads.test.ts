@@ -7,7 +7,7 @@ import { resume } from "../../src/commands/cluster/resume.ts";
 import { scale } from "../../src/commands/cluster/scale.ts";
 import { setImage } from "../../src/commands/cluster/set-image.ts";
 import type { JsonObject } from "../../src/core/json/json.ts";
-import type { WorkloadWithRollouts } from "../../src/kubernetes/live/workload-ref.ts";
+import type { WorkloadWithRollouts } from "../../src/kubernetes/live/with-rollouts.ts";
 import { autoscaler, bodyOf, commandContext, drafted, live, refTo, refusedAs, template } from "./make.ts";
 
 const target = refTo("Deployment");

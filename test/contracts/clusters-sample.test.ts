@@ -12,7 +12,8 @@ import { pathOf } from "../../src/core/kube/kube.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import { openClusters } from "../../src/integrations/kubernetes/clusters.ts";
-import { deploymentRevisions, undoTarget } from "../../src/kubernetes/history.ts";
+import { deploymentRevisions } from "../../src/kubernetes/history.ts";
+import { undoTarget } from "../../src/kubernetes/revisions/undo-target.ts";
 import { eventually } from "../support/hand-clock.ts";
 import { type ContractCluster, clustersContract } from "./clusters.ts";
 

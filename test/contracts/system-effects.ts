@@ -8,7 +8,7 @@ import { noSystems } from "../../src/core/ports/systems.ts";
 import { type EffectChange, effectChanges } from "../../src/core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { CommandContext } from "../../src/core/verbs/context.ts";
-import { readArgs } from "../../src/core/verbs/params.ts";
+import { readArgs } from "../../src/core/verbs/read-args.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
 import type { OpenedInstance } from "../../src/integrations/system/open.ts";

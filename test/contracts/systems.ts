@@ -9,7 +9,7 @@ import { noSystems } from "../../src/core/ports/systems.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import type { AnyAction } from "../../src/core/verbs/action.ts";
 import type { CommandContext } from "../../src/core/verbs/context.ts";
-import { readArgs } from "../../src/core/verbs/params.ts";
+import { readArgs } from "../../src/core/verbs/read-args.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { AnySystem } from "../../src/integrations/system/define.ts";
 import { type OpenedInstance, openInstance } from "../../src/integrations/system/open.ts";

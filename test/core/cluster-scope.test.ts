@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { clusterOfLabels, viewOf } from "../../src/core/config/cluster-scope.ts";
-import { type ClusterSettings, scopeOf, webhookSenders } from "../../src/core/config/cluster-settings.ts";
+import { type ClusterSettings, scopeOf, webhookSenders } from "../../src/core/config/covered-clusters.ts";
 import { narrowed, silencesElsewhere, unnarrowed } from "../../src/integrations/alertmanager/clusters.ts";
 import type { Matcher } from "../../src/integrations/alertmanager/matchers.ts";
 import { matchersText } from "../../src/integrations/alertmanager/silence-data.ts";

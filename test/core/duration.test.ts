@@ -6,15 +6,17 @@ import {
   formatDuration,
   formatDurationArg,
   formatDurationInOneUnit,
+  hourMs,
+  minuteMs,
+  parseDuration,
+} from "../../src/core/time/duration.ts";
+import {
   formatDurationWithFractions,
   formatKubectlAge,
   formatMinutesToDays,
   formatSecondsToHours,
   formatWholeDaysOrHours,
-  hourMs,
-  minuteMs,
-  parseDuration,
-} from "../../src/core/time/duration.ts";
+} from "../../src/core/time/format-age.ts";
 
 test("the units are in milliseconds", () => {
   assert.deepEqual([minuteMs, hourMs, dayMs], [60_000, 3_600_000, 86_400_000]);

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { accessRisks } from "../../src/approvals/risks/access.ts";
 import { asHumanId, type RequestId } from "../../src/core/ids.ts";
-import { accessesOf, ruleJson, rulesOf, sameRules, streamsIn } from "../../src/core/kube/rights.ts";
+import { accessesOf, rulesOf, sameRules } from "../../src/core/kube/compare-rules.ts";
+import { ruleJson, streamsIn } from "../../src/core/kube/rights.ts";
 import type { PlannedAccess } from "../../src/core/records/access.ts";
 import { rightsLines } from "../../src/features/access/model/rights.ts";
 

@@ -7,10 +7,10 @@ import { verbs } from "../../src/commands/index.ts";
 import { isRefusal, type Refusal } from "../../src/core/refusal.ts";
 import { parseOptions } from "../../src/core/text/cli-options.ts";
 import { verbWord } from "../../src/core/verbs/verb-aliases.ts";
+import { flagName } from "../../src/dispatch/parse/command-text.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { Parsed } from "../../src/dispatch/parse/parsed.ts";
 import { stepCommand } from "../../src/dispatch/parse/step-command.ts";
-import { flagName } from "../../src/dispatch/parse/usage.ts";
 
 const understood: readonly (readonly [string, string, Partial<Omit<Parsed, "action">>])[] = [
   ["", "help", {}],

@@ -3,8 +3,9 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
+import { flagName } from "../../src/dispatch/parse/command-text.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
-import { entryOf, flagName, usageOf } from "../../src/dispatch/parse/usage.ts";
+import { entryOf, usageOf } from "../../src/dispatch/parse/usage.ts";
 
 const action = (name: string) => {
   const found = verbs.get(name);

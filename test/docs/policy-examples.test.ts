@@ -14,7 +14,7 @@ import { asGroupName } from "../../src/core/ids.ts";
 import { assurances } from "../../src/core/person.ts";
 import type { Decision, Place, Policy, Question } from "../../src/core/policy/policy.ts";
 import { type RiskKind, riskKinds } from "../../src/core/policy/risk.ts";
-import { severities } from "../../src/core/records/incident.ts";
+import { severities } from "../../src/core/records/incident-status.ts";
 import { runCli } from "../cli/capture.ts";
 import { temporaryDirectory } from "../store/samples.ts";
 import { companyFiles } from "./company.ts";

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { eligibilityOf } from "../../src/approvals/lifecycle/events.ts";
 import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { countingVotes } from "../../src/approvals/quorum/counting-votes.ts";
 import { checkVote } from "../../src/approvals/quorum/may-vote.ts";
+import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { asGroupName, asHumanId, type DelegationId, type HumanId } from "../../src/core/ids.ts";
 import { type Person, refOf } from "../../src/core/person.ts";
 import type { People } from "../../src/core/ports/people.ts";

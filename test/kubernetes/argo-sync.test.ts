@@ -6,7 +6,7 @@ import type { JsonObject } from "../../src/core/json/json.ts";
 import { requestAnnotation } from "../../src/core/kube/kube.ts";
 import { nextStart } from "../../src/kubernetes/cron.ts";
 import { matchesGlob } from "../../src/kubernetes/gitops/argo-glob.ts";
-import { nextStopStep } from "../../src/kubernetes/gitops/operation.ts";
+import { nextStopStep } from "../../src/kubernetes/gitops/stop-operation.ts";
 import { checkSyncWindows } from "../../src/kubernetes/gitops/sync-windows.ts";
 
 /** A Wednesday. Berlin shows 14:30, and Kolkata 18:00. */

@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { type JsonObject, textAt } from "../../src/core/json/json.ts";
 import { appsFedBy, withChildren } from "../../src/kubernetes/gitops/flux-source.ts";
-import { fluxFetch, fluxSync } from "../../src/kubernetes/judges/flux.ts";
+import { fluxFetch } from "../../src/kubernetes/judges/flux.ts";
+import { fluxSync } from "../../src/kubernetes/judges/flux-sync.ts";
 
 const [before, token, later] = ["2026-03-01T09:00:00Z", "2026-03-01T12:00:00.700Z", "2026-03-01T12:00:00Z"];
 const condition = (type: string, status: string, reason: string, lastTransitionTime = later, message = "boom") => ({

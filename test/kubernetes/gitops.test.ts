@@ -6,7 +6,8 @@ import type { JsonObject } from "../../src/core/json/json.ts";
 import type { ObjectRef } from "../../src/core/kube/kube.ts";
 import { appRow } from "../../src/kubernetes/gitops/app.ts";
 import { claimsOf } from "../../src/kubernetes/gitops/claimed-owners.ts";
-import { deployedBy, listsObject } from "../../src/kubernetes/gitops/deployed.ts";
+import { deployedBy } from "../../src/kubernetes/gitops/deployed.ts";
+import { listsObject } from "../../src/kubernetes/gitops/inventory.ts";
 import {
   argoManager,
   argoMayHoldBack,
@@ -18,7 +19,7 @@ import {
   helmRollbackRoute,
   rolloutRollbackRoute,
 } from "../../src/kubernetes/gitops/rollback-route.ts";
-import { fluxSync } from "../../src/kubernetes/judges/flux.ts";
+import { fluxSync } from "../../src/kubernetes/judges/flux-sync.ts";
 import { argoSync } from "../../src/kubernetes/judges/gitops.ts";
 import { lastAppliedAnnotation } from "../../src/kubernetes/normalise.ts";
 

@@ -3,17 +3,13 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import type { JsonObject } from "../../src/core/json/json.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { formatKubectlAge } from "../../src/core/time/duration.ts";
+import { formatKubectlAge } from "../../src/core/time/format-age.ts";
 import { workloadState } from "../../src/kubernetes/health/workload-status.ts";
-import {
-  controllerRevisions,
-  deploymentRevisions,
-  undoneAnnotations,
-  undoTarget,
-} from "../../src/kubernetes/history.ts";
+import { controllerRevisions, deploymentRevisions } from "../../src/kubernetes/history.ts";
 import { ownershipFacts } from "../../src/kubernetes/ownership.ts";
 import { podState } from "../../src/kubernetes/pod-state.ts";
 import { bytesOf, cpuMillicores, quantity } from "../../src/kubernetes/quantity.ts";
+import { undoneAnnotations, undoTarget } from "../../src/kubernetes/revisions/undo-target.ts";
 import { selectorMatches } from "../../src/kubernetes/selector.ts";
 
 const second = 1_000;

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { loadFake } from "../../demo/fakes/index.ts";
-import { scopeOf } from "../../src/core/config/cluster-settings.ts";
+import { scopeOf } from "../../src/core/config/covered-clusters.ts";
 import { hasEnded, listAlerts } from "../../src/features/incidents/record/alert-sources.ts";
 import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
 import { alertSource } from "../../src/integrations/alertmanager/source.ts";

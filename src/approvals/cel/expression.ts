@@ -1,6 +1,7 @@
 // Parses a CEL expression within size limits and evaluates it to true, false or a failure. Wraps the CEL library.
 // The type check and the time functions are our own: the library checks only names, and uses the time zone of the
 // process.
+
 import { type CelInput, celEnv, isCelError, parse, plan } from "@bufbuild/cel";
 import { RE2JS } from "re2js";
 import { BoundedMap } from "../../core/bounded-map.ts";
@@ -227,4 +228,11 @@ function withParts(expr: Expr, made: (part: Expr) => Expr): Expr {
     default:
       return expr;
   }
+}
+
+/** The string literals of an expression that is a string or a list of strings. */
+export function constantTexts({ exprKind }: Expr): readonly string[] {
+  if (exprKind.case === "listExpr") return exprKind.value.elements.flatMap(constantTexts);
+  if (exprKind.case !== "constExpr" || exprKind.value.constantKind.case !== "stringValue") return [];
+  return [exprKind.value.constantKind.value];
 }

@@ -1,6 +1,7 @@
 // Type signatures of the CEL operators and functions that conditions may use, a subset of the standard.
 import type { Expr } from "./expression.ts";
-import { checkPattern, constantTexts, type TypeCheckContext, valueType } from "./type-context.ts";
+import { constantTexts } from "./expression.ts";
+import { checkPattern, type TypeCheckContext, valueType } from "./type-context.ts";
 import { areComparable, bool, type CelType, formatCelType, int, listOf, open, text } from "./types.ts";
 
 type Call = Extract<Expr["exprKind"], { case: "callExpr" }>["value"];

@@ -1,6 +1,5 @@
 // Finds the groups, schedules and subjects that a CEL expression tests, so that unknown is not read as false.
-import { type Expr, readExpression, subexpressionsOf } from "./expression.ts";
-import { constantTexts } from "./type-context.ts";
+import { constantTexts, type Expr, readExpression, subexpressionsOf } from "./expression.ts";
 
 /** The CEL variables for people: the requester, and the person who gains access. */
 export const personVariables = ["who", "beneficiary"] as const;

@@ -1,6 +1,8 @@
 // Defines the context of a CEL type check, and the checks of constants that all its parts share.
+
 import { compilePattern } from "../policy/reason.ts";
 import type { Expr } from "./expression.ts";
+import { constantTexts } from "./expression.ts";
 import { argumentDomains, type CelType, type Domain, text, typed } from "./types.ts";
 
 export interface TypeProblem {
@@ -28,13 +30,6 @@ export function valueType({ exprKind }: Expr, key: string, { ask }: TypeCheckCon
   ask({ domain: "argument", word: key, isTyped: true });
   const domain = argumentDomains[key];
   return domain === undefined ? text : typed(domain);
-}
-
-/** The string literals of an expression that is a string or a list of strings. */
-export function constantTexts({ exprKind }: Expr): readonly string[] {
-  if (exprKind.case === "listExpr") return exprKind.value.elements.flatMap(constantTexts);
-  if (exprKind.case !== "constExpr" || exprKind.value.constantKind.case !== "stringValue") return [];
-  return [exprKind.value.constantKind.value];
 }
 
 /** A pattern must be a literal, so that it is compiled at load and not during a request. */

@@ -1,10 +1,12 @@
 // Schedules the escalation levels of a request: people on call, then all approvers, then the escalation groups.
+
 import { jobIdParts } from "../../core/ids.ts";
 import type { Request } from "../../core/records/request.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { nextOpening } from "../quorum/hours.ts";
-import type { Effect } from "./events.ts";
-import { type EscalationLevel, escalationLevels } from "./events.ts";
+import type { Effect, EscalationLevel } from "./events.ts";
+
+export const escalationLevels: readonly EscalationLevel[] = [1, 2, 3];
 
 /** While somebody is looking, the next level is postponed once by this time. */
 export const postponeMs = 10 * minuteMs;

@@ -9,7 +9,7 @@ import type { AfterChange } from "../../core/records/after-change.ts";
 import type { AuditEvent } from "../../core/records/audit.ts";
 import type { WorkloadState } from "../../core/records/auto-undo.ts";
 import type { HaltSetting } from "../../core/records/halt.ts";
-import type { Severity } from "../../core/records/incident.ts";
+import type { Severity } from "../../core/records/incident-status.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
 import type { Request, StepRecord, StepUpProof } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";
@@ -134,6 +134,8 @@ export type LifecycleEvent =
   /** A runner takes over an interrupted execution, to check what was done. */
   | { readonly kind: "recovered"; readonly runner: string; readonly leaseMs: number };
 
+export type EscalationLevel = 1 | 2 | 3;
+
 /** The people whom an escalation level notifies. */
 export interface Escalation {
   /** `turn`: a new stage has opened, and these people can approve it. */
@@ -168,23 +170,6 @@ export interface Eligibility {
   readonly lent?: readonly Loan[];
 }
 
-export function eligibilityOf(person: Person): Eligibility {
-  const { groups, weakGroups = [], lapsedGroups, unconfirmedGroups, assurance, link, alsoKnownAs, lent } = person;
-  return {
-    // A configured service account can read, but never vote.
-    active: person.runsAs === undefined,
-    groups,
-    weakGroups,
-    ...(lapsedGroups === undefined ? {} : { lapsedGroups }),
-    ...(unconfirmedGroups === undefined ? {} : { unconfirmedGroups }),
-    ...(person.isLapsed === true && link?.renewal === "on" ? { isRenewing: true } : {}),
-    assurance,
-    heardAt: link?.seenAt ?? null,
-    ...(alsoKnownAs === undefined ? {} : { alsoKnownAs: [person.human, ...alsoKnownAs] }),
-    ...(lent === undefined ? {} : { lent }),
-  };
-}
-
 export interface LifecycleContext {
   readonly now: number;
   /** The eligibility of all past voters and the current one. A voter missing here does not count (fail closed). */
@@ -204,10 +189,6 @@ export type Effect =
   | ({ readonly kind: "ask" } & Escalation)
   | { readonly kind: "tell"; readonly whom: readonly PersonRef[]; readonly says: string }
   | { readonly kind: "free-locks" };
-
-export const escalationLevels = [1, 2, 3] as const;
-
-export type EscalationLevel = (typeof escalationLevels)[number];
 
 export interface Stepped {
   /** Its revision is one more than before; store it by compare-and-set on the revision before. */

@@ -2,7 +2,7 @@
 
 import type { PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import type { Rule } from "../../core/policy/policy.ts";
-import { severities } from "../../core/records/incident.ts";
+import { severities } from "../../core/records/incident-status.ts";
 import { matchesWildcard } from "../policy/glob.ts";
 import { relaxes } from "../policy/match-incident.ts";
 

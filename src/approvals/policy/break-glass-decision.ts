@@ -8,7 +8,7 @@ import { drillVerb } from "../../core/records/drill.ts";
 import { formatFreezeScope } from "../../core/records/freezes.ts";
 import { statementVerb } from "../../core/records/statement.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { readDuration } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 import {
   breakGlassNotSetUp,
   checkBreakGlassDuration,

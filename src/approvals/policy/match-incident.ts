@@ -2,8 +2,8 @@
 // Anybody can declare an incident, so any incident restricts, and only a confirmed one permits.
 
 import type { Place, Policy, Question, Requirement, Rule } from "../../core/policy/policy.ts";
-import { isOngoing, serviceText, severities } from "../../core/records/incident.ts";
 import type { ChannelIncident, OpenIncident, SeveritySetter } from "../../core/records/incident-powers.ts";
+import { isOngoing, serviceText, severities } from "../../core/records/incident-status.ts";
 import { meetsAssurance, verifiedGroups } from "../quorum/assurance.ts";
 import { canFill } from "../quorum/quorum.ts";
 import type { Condition } from "./condition.ts";

@@ -1,7 +1,7 @@
 // Computes the groups that a person's vote on a request counts for: their own, and those delegated to them.
 
 import type { GroupName, HumanId } from "../../core/ids.ts";
-import type { Loan } from "../../core/person.ts";
+import type { Loan, Person } from "../../core/person.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Eligibility } from "../lifecycle/events.ts";
@@ -83,4 +83,21 @@ export function canonicalHumanId(human: HumanId, alsoKnownAs: readonly HumanId[]
 
 function idOf({ by, alsoKnownAs }: Loan): HumanId {
   return canonicalHumanId(by.human, alsoKnownAs);
+}
+
+export function eligibilityOf(person: Person): Eligibility {
+  const { groups, weakGroups = [], lapsedGroups, unconfirmedGroups, assurance, link, alsoKnownAs, lent } = person;
+  return {
+    // A configured service account can read, but never vote.
+    active: person.runsAs === undefined,
+    groups,
+    weakGroups,
+    ...(lapsedGroups === undefined ? {} : { lapsedGroups }),
+    ...(unconfirmedGroups === undefined ? {} : { unconfirmedGroups }),
+    ...(person.isLapsed === true && link?.renewal === "on" ? { isRenewing: true } : {}),
+    assurance,
+    heardAt: link?.seenAt ?? null,
+    ...(alsoKnownAs === undefined ? {} : { alsoKnownAs: [person.human, ...alsoKnownAs] }),
+    ...(lent === undefined ? {} : { lent }),
+  };
 }

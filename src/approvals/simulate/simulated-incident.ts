@@ -2,9 +2,9 @@
 
 import type { Question } from "../../core/policy/policy.ts";
 import type { SimulatedIncident } from "../../core/policy/policy-case.ts";
-import type { Severity } from "../../core/records/incident.ts";
 import type { IncidentFacts, SeveritySetter } from "../../core/records/incident-powers.ts";
 import { noIncidents } from "../../core/records/incident-powers.ts";
+import type { Severity } from "../../core/records/incident-status.ts";
 import type { KnownPeople } from "./simulated-person.ts";
 import { simulatedRequester } from "./simulated-person.ts";
 

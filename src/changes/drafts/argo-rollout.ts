@@ -3,12 +3,11 @@
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, mapAt, textAt } from "../../core/json/json.ts";
 import { exactName, typedName } from "../../core/kube/kube.ts";
-import { type Goal, type Invocation, objectChanges } from "../../core/records/plan.ts";
+import { type Invocation, objectChanges } from "../../core/records/plan.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
 import type { AccessRule } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { formatRolloutState, rolloutRevision, rolloutState } from "../../kubernetes/argo-rollout.ts";
-import { argoRollout, type RolloutExpected } from "../../kubernetes/judges/argo-rollout.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import type { Rollout } from "../../kubernetes/live/rollouts.ts";
 import { normalizeForChange } from "../../kubernetes/normalise.ts";
@@ -20,10 +19,6 @@ export const patchRolloutStatus: readonly AccessRule[] = [
   patchRollouts,
   { group: "argoproj.io", resource: "rollouts", subresource: "status", verbs: ["get", "patch"] },
 ];
-
-export function goalOf({ ref }: Live, expected: RolloutExpected): Goal {
-  return { kind: "status", object: ref, judge: argoRollout.name, expected };
-}
 
 /** The equivalent workload verb on the same object, with the target written as rules on `args` see it. */
 export function equivalentVerb(verb: "resume" | "rollback", { ref }: Live, args: Invocation["args"] = {}): Invocation {

@@ -1,6 +1,7 @@
 // Looks up a configured access role, and reads the current rules of its role in the cluster.
 
-import { type RightsRule, rulesOf, sameRules, streamsIn } from "../../core/kube/rights.ts";
+import { rulesOf, sameRules } from "../../core/kube/compare-rules.ts";
+import { type RightsRule, streamsIn } from "../../core/kube/rights.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { AccessConfig, RoleConfig } from "../../core/records/access.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";

@@ -5,7 +5,7 @@ import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { parseOptions } from "../../core/text/cli-options.ts";
 import { systemClock as clock } from "../../core/time/system-clock.ts";
-import { readDuration } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 import { checkStatement } from "../../features/approval-service/model/check.ts";
 import { keyPaths } from "../../features/approval-service/model/keys.ts";
 import { checkIdempotencyKey } from "../../features/approval-service/model/request-body.ts";

@@ -1,5 +1,6 @@
 // Checks that an outside system's data can be told apart by cluster.
-import { defaultLabel, labelValues, mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
+import { labelValues, mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
+import { defaultLabel } from "../../core/config/covered-clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { OpenedInstance } from "../../integrations/system/open.ts";
 import type { ListedSystem } from "../../integrations/system/over-nats.ts";

@@ -1,5 +1,6 @@
 // Runs a real query on each source of logs, traces, metrics and alerts, and says which setting keeps the bot from its data.
-import { type ClusterMatcher, type ClusterScope, defaultLabel, viewOf } from "../../core/config/cluster-scope.ts";
+import { type ClusterMatcher, type ClusterScope, viewOf } from "../../core/config/cluster-scope.ts";
+import { defaultLabel } from "../../core/config/covered-clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { hourMs } from "../../core/time/duration.ts";

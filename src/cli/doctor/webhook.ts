@@ -1,7 +1,7 @@
 // Checks that Alertmanager's webhook has its token, and says which cluster an unlabelled alert gets.
 import { clusterOfLabels } from "../../core/config/cluster-scope.ts";
-import { webhookSenders } from "../../core/config/cluster-settings.ts";
 import type { Config } from "../../core/config/config.ts";
+import { webhookSenders } from "../../core/config/covered-clusters.ts";
 import { webhookToken } from "../../features/incidents/webhook-token.ts";
 import { alertmanager } from "../../integrations/alertmanager/index.ts";
 import { configuredOf } from "../../integrations/system/open.ts";

@@ -5,7 +5,7 @@ import { assurance, channel, moment } from "../../config/kinds.ts";
 import * as s from "../../core/config/settings.ts";
 import type { RiskKind } from "../../core/policy/risk.ts";
 import { ciResults } from "../../core/records/ci.ts";
-import { severities } from "../../core/records/incident.ts";
+import { severities } from "../../core/records/incident-status.ts";
 import { gateResults } from "../../core/records/quality.ts";
 
 const pods = { minimum: 0, maximum: 1_000_000 };

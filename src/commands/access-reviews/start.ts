@@ -15,7 +15,8 @@ import { signInAgainHint } from "../../core/sign-in-again.ts";
 import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { checkNeeds } from "../../core/verbs/check.ts";
-import { flag, flagOf, readDuration, withKeyword, word } from "../../core/verbs/params.ts";
+import { flag, flagOf, withKeyword, word } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 import { gatherAccess } from "../../features/access-reviews/model/gather.ts";
 import { acrossParams, targetsAcross } from "../../kubernetes/live/across-clusters.ts";
 

@@ -5,8 +5,9 @@ import { draft, mergePatch } from "../../changes/drafts/change.ts";
 import { boundRules, roleNamed } from "../../changes/grants/catalogue-role.ts";
 import { expiresAfter } from "../../changes/grants/grant-objects.ts";
 import { type JsonObject, textAt } from "../../core/json/json.ts";
+import { accessesOf } from "../../core/kube/compare-rules.ts";
 import { fieldManager, fullName, type ObjectRef, pathOf } from "../../core/kube/kube.ts";
-import { accessesOf, type RightsRule } from "../../core/kube/rights.ts";
+import type { RightsRule } from "../../core/kube/rights.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import {
   expiresAfterAnnotation,
@@ -22,7 +23,8 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDuration, formatDurationArg } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { findRequest } from "../../core/verbs/find-request.ts";
-import { readDuration, withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 import { findGrant, formatRegrantHint, grantParam, readGrantId } from "../../features/access/model/find-grant.ts";
 import { rightsLines } from "../../features/access/model/rights.ts";
 import { clusterOf, type Live } from "../../kubernetes/live/live.ts";

@@ -11,7 +11,8 @@ import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDurationArg } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { flag, flagOf, place, readDuration, type Target, withKeyword, word, wordOf } from "../../core/verbs/params.ts";
+import { flag, flagOf, place, type Target, withKeyword, word, wordOf } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 import { type GrantFacts, grantDraft, whereText } from "../../features/access/model/grant-draft.ts";
 import {
   type MembershipFacts,

@@ -5,7 +5,8 @@ import { isRefusal } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { readRequestId } from "../../core/verbs/find-request.ts";
-import { readDuration, withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 
 const requestParam = { usage: "REQUEST", summary: "the id of the waiting request" };
 const lengthParam = { usage: "DURATION", summary: "the new length: 30m" };

@@ -12,7 +12,7 @@ import {
   type Piece,
   type Text,
 } from "../../core/messages/message.ts";
-import { formatKubectlAge } from "../../core/time/duration.ts";
+import { formatKubectlAge } from "../../core/time/format-age.ts";
 import {
   type BackupAttempt,
   type BackupSystem,

@@ -2,7 +2,7 @@
 import { at } from "../../core/json/json.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { readDuration } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 import type { BackupAttempt, BackupSystem } from "../../kubernetes/backups/system.ts";
 
 export const rpoAnnotation = "countersign.dev/rpo";

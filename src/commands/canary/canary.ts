@@ -7,8 +7,8 @@ import { canaryTerms, missingDataTimeoutMs } from "../../core/records/canary.ts"
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { workloadBehind } from "../../kubernetes/live/backends.ts";
 import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
+import { workloadBehind } from "../../kubernetes/live/workload-behind.ts";
 import { checkRouteConfirms } from "../../kubernetes/route-status.ts";
 import {
   type Backend,

@@ -2,7 +2,8 @@
 
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { hourMs } from "../../core/time/duration.ts";
-import { flag, flagOf, readDuration, target, wholeNumber, word } from "../../core/verbs/params.ts";
+import { flag, flagOf, target, wholeNumber, word } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 import { routeKinds } from "../../kubernetes/routes.ts";
 
 const badArgument = (says: string, example: string): Refusal =>

@@ -11,7 +11,7 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { patchCronJobs } from "../../features/quality/model/holds.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
-import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import { readWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 import { pauseRollout } from "../rollouts/argo/pausing.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchDeployments } from "./rights/access.ts";

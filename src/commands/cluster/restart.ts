@@ -9,7 +9,7 @@ import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
-import { readWithRollouts, withPodTemplate } from "../../kubernetes/live/workload-ref.ts";
+import { readWithRollouts, withPodTemplate } from "../../kubernetes/live/with-rollouts.ts";
 import { restartAtOf, restartRollout } from "../rollouts/argo/restarting.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchWorkloads } from "./rights/access.ts";

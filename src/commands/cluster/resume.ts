@@ -10,7 +10,7 @@ import { target } from "../../core/verbs/params.ts";
 import { patchCronJobs } from "../../features/quality/model/holds.ts";
 import { claimsOf } from "../../kubernetes/gitops/claimed-owners.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
-import { readWithRollouts, withPodTemplate } from "../../kubernetes/live/workload-ref.ts";
+import { readWithRollouts, withPodTemplate } from "../../kubernetes/live/with-rollouts.ts";
 import { resumeRollout } from "../rollouts/argo/pausing.ts";
 import { redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { patchDeployments } from "./rights/access.ts";

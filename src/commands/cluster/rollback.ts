@@ -13,20 +13,14 @@ import { onlyTemplateNote } from "../../core/records/restored.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { flagOf, onOff, target, wholeNumber } from "../../core/verbs/params.ts";
-import {
-  imagesOf,
-  lastReady,
-  type Revision,
-  startsTheSame,
-  undoneAnnotations,
-  undoTarget,
-  withoutHash,
-} from "../../kubernetes/history.ts";
+import { imagesOf, type Revision, withoutHash } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import type { Workload } from "../../kubernetes/live/neighbours.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
-import { readWithRollouts, type WorkloadWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import type { WorkloadWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
+import { readWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 import { isSameNormalized, normalizeObject } from "../../kubernetes/normalise.ts";
+import { lastReady, startsTheSame, undoneAnnotations, undoTarget } from "../../kubernetes/revisions/undo-target.ts";
 import { markFailedInHelm } from "../helm/releases/failed-templates.ts";
 import { checkRolledOut, redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { undo } from "../rollouts/undo.ts";

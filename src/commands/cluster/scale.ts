@@ -1,6 +1,6 @@
 // `scale`: sets a workload's number of replicas through the scale subresource, as kubectl does.
 
-import { goalOf, patchRollouts } from "../../changes/drafts/argo-rollout.ts";
+import { patchRollouts } from "../../changes/drafts/argo-rollout.ts";
 import { draft, formatObjectInProse, mergePatch, mergePatchWhile } from "../../changes/drafts/change.ts";
 import { digestOf, shortDigest } from "../../core/json/digest.ts";
 import { type JsonObject, mapAt, numberAt, textAt } from "../../core/json/json.ts";
@@ -16,10 +16,12 @@ import { target, wholeNumber, wordOf } from "../../core/verbs/params.ts";
 import { undoIfWorseFlag } from "../../core/verbs/undo-if-worse.ts";
 import { controllerNotes } from "../../kubernetes/gitops/claimed-owners.ts";
 import { imagesOf } from "../../kubernetes/history.ts";
+import { goalOf } from "../../kubernetes/judges/argo-rollout.ts";
 import { clusterOf, gone } from "../../kubernetes/live/live.ts";
 import { observationsOf, type Workload } from "../../kubernetes/live/neighbours.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
-import { readWithRollouts, type WorkloadWithRollouts, withPodTemplate } from "../../kubernetes/live/workload-ref.ts";
+import type { WorkloadWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
+import { readWithRollouts, withPodTemplate } from "../../kubernetes/live/with-rollouts.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 import { isAppliedWith, ownershipFacts } from "../../kubernetes/ownership.ts";
 import { formatRunBy, redirectToRollout } from "../rollouts/argo/use-rollout.ts";

@@ -14,17 +14,9 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { dayMs, hourMs } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import type { SystemPlace } from "../../core/verbs/context.ts";
-import {
-  clusterIn,
-  flag,
-  flagOf,
-  optionalAsTyped,
-  readDuration,
-  scope,
-  type Target,
-  withExample,
-} from "../../core/verbs/params.ts";
-import { podPatternOf } from "../../kubernetes/live/workload-ref.ts";
+import { clusterIn, flag, flagOf, optionalAsTyped, scope, type Target, withExample } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
+import { podPatternOf } from "../../kubernetes/live/with-rollouts.ts";
 import type { FoundLogs } from "./logs/found-logs.ts";
 import { logMessage } from "./logs/log-answer.ts";
 import { checkLogAccess, clustersOf, logServerFor } from "./logs/log-server.ts";

@@ -2,7 +2,7 @@
 import { listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
-import { firstRevisionOf } from "../../kubernetes/history.ts";
+import { firstRevisionOf } from "../../kubernetes/revisions/undo-target.ts";
 import type { Facts } from "./facts.ts";
 
 type Moments = Picture["moments"];

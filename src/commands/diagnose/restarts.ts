@@ -2,7 +2,8 @@
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { counted } from "../../core/text/plural.ts";
-import { formatMinutesToDays, minuteMs } from "../../core/time/duration.ts";
+import { minuteMs } from "../../core/time/duration.ts";
+import { formatMinutesToDays } from "../../core/time/format-age.ts";
 import { type Container, firstEndOf, isWanted, lengthOf } from "../../kubernetes/health/containers.ts";
 import { earliest } from "../../kubernetes/health/times.ts";
 import type { Evidence } from "./finding.ts";

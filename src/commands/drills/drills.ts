@@ -2,7 +2,7 @@
 
 import { bold, message, type Piece, time } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
-import { isOngoing } from "../../core/records/incident.ts";
+import { isOngoing } from "../../core/records/incident-status.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { drillParts } from "../../features/incidents/model/drill-messages.ts";

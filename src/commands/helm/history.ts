@@ -5,7 +5,7 @@ import { riskParts } from "../../changes/render/request.ts";
 import { bold, message, type Part, type Piece } from "../../core/messages/message.ts";
 import type { RevisionHead } from "../../core/ports/helm.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { formatKubectlAge } from "../../core/time/duration.ts";
+import { formatKubectlAge } from "../../core/time/format-age.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { revisionOption } from "../../core/verbs/revision-option.ts";
 import { problemOf } from "./releases/bad-revisions.ts";

@@ -3,7 +3,7 @@
 import { message, type Part } from "../../core/messages/message.ts";
 import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
-import { formatKubectlAge } from "../../core/time/duration.ts";
+import { formatKubectlAge } from "../../core/time/format-age.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff } from "../../core/verbs/params.ts";
 import { clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";

@@ -2,7 +2,8 @@
 
 import { bold } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
-import { incidentIdPattern, severities } from "../../core/records/incident.ts";
+import { incidentIdPattern } from "../../core/records/incident.ts";
+import { severities } from "../../core/records/incident-status.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { oneLine } from "../../core/text/one-line.ts";

@@ -5,11 +5,13 @@ import type { Attachment, Part, Piece } from "../../core/messages/message.ts";
 import { bold, message } from "../../core/messages/message.ts";
 import { withGapsFirst } from "../../core/messages/partial-period.ts";
 import type { KeptSince } from "../../core/ports/requests.ts";
-import { type Incident, isOngoing, serviceText } from "../../core/records/incident.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { isOngoing, serviceText } from "../../core/records/incident-status.ts";
 import { plural } from "../../core/text/plural.ts";
 import { dayMs, formatDuration } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
-import { flagOf, optionalWord, readDuration, withExample } from "../../core/verbs/params.ts";
+import { flagOf, optionalWord, withExample } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 import { figuresOf, figuresPicture, isCounted, timesOf } from "../../features/incidents/model/figures.ts";
 import {
   headline,

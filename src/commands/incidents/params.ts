@@ -3,8 +3,10 @@
 import type { Message } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import type { FormField } from "../../core/ports/surface.ts";
-import type { Incident, Severity } from "../../core/records/incident.ts";
-import { incidentIdPattern, maxNoteLength, readIncidentId, severities } from "../../core/records/incident.ts";
+import type { Incident } from "../../core/records/incident.ts";
+import { incidentIdPattern, maxNoteLength, readIncidentId } from "../../core/records/incident.ts";
+import type { Severity } from "../../core/records/incident-status.ts";
+import { severities } from "../../core/records/incident-status.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";

@@ -1,6 +1,6 @@
 // `incident service`: sets the service of an incident, which commands in its channel refer to.
 
-import { serviceText } from "../../core/records/incident.ts";
+import { serviceText } from "../../core/records/incident-status.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { word } from "../../core/verbs/params.ts";

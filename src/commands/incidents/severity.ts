@@ -1,7 +1,7 @@
 // `incident severity`: sets an incident's severity.
 // That can relax approvals, so a button only opens the form.
 
-import { severities } from "../../core/records/incident.ts";
+import { severities } from "../../core/records/incident-status.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
 import { optionalWordOf } from "../../core/verbs/params.ts";

@@ -4,7 +4,8 @@ import { asGroupName, type GroupName } from "../../core/ids.ts";
 import { bold, code, message, person, time } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { readDuration, rest, wordOf } from "../../core/verbs/params.ts";
+import { rest, wordOf } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 import { reasonAfter } from "../../core/verbs/reason.ts";
 import { readPerson } from "../../features/access/model/grantee.ts";
 

@@ -10,7 +10,7 @@ import { readRunning } from "../../features/promotion/model/running.ts";
 import { readSource, type Source } from "../../features/promotion/model/source.ts";
 import { formatVersion, fullRepository, imagesOfWorkload, isSameImage, parseImage } from "../../kubernetes/images.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
-import type { WorkloadWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import type { WorkloadWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 
 export interface Chosen {
   /** Container → its new image. */

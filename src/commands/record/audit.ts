@@ -10,7 +10,8 @@ import type { Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { prunedRefusal } from "../../core/verbs/find-request.ts";
-import { flagOf, optionalRest, readDuration, wholeNumber } from "../../core/verbs/params.ts";
+import { flagOf, optionalRest, wholeNumber } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 
 const sinceParam = { usage: "DURATION", summary: "how far back, for example 2h or 30d" };
 const untilParam = { usage: "DURATION", summary: "only what is older, for example 7d" };

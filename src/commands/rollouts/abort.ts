@@ -1,18 +1,13 @@
 // `abort`: sends all traffic of an Argo Rollout back to its stable revision.
 
-import {
-  checkAsApproved,
-  equivalentVerb,
-  goalOf,
-  patchRolloutStatus,
-  seeState,
-} from "../../changes/drafts/argo-rollout.ts";
+import { checkAsApproved, equivalentVerb, patchRolloutStatus, seeState } from "../../changes/drafts/argo-rollout.ts";
 import { draft, formatObjectInProse, statusPatchOf } from "../../changes/drafts/change.ts";
 import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { formatRolloutState, rolloutState } from "../../kubernetes/argo-rollout.ts";
+import { goalOf } from "../../kubernetes/judges/argo-rollout.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { oneRollout } from "../../kubernetes/live/rollouts.ts";
 

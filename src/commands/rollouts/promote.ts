@@ -5,7 +5,6 @@ import {
   checkNotPaused,
   checkStatusIsCurrent,
   equivalentVerb,
-  goalOf,
   patchRolloutStatus,
   refuseMovedOn,
   seeState,
@@ -25,6 +24,7 @@ import {
 } from "../../kubernetes/argo-rollout.ts";
 import { imagesOf } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
+import { goalOf } from "../../kubernetes/judges/argo-rollout.ts";
 import { oneRollout, type Rollout, readRollout } from "../../kubernetes/live/rollouts.ts";
 
 function onlyAt(what: string) {

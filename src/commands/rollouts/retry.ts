@@ -5,7 +5,6 @@ import {
   checkNotPaused,
   checkStatusIsCurrent,
   equivalentVerb,
-  goalOf,
   patchRolloutStatus,
   seeState,
 } from "../../changes/drafts/argo-rollout.ts";
@@ -15,6 +14,7 @@ import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target } from "../../core/verbs/params.ts";
 import { rolloutState } from "../../kubernetes/argo-rollout.ts";
+import { goalOf } from "../../kubernetes/judges/argo-rollout.ts";
 import { oneRollout, readRollout } from "../../kubernetes/live/rollouts.ts";
 
 export const retry = defineChange({

@@ -6,7 +6,6 @@ import {
   checkNotPaused,
   checkStatusIsCurrent,
   equivalentVerb,
-  goalOf,
   patchRollouts,
   seeState,
 } from "../../changes/drafts/argo-rollout.ts";
@@ -22,11 +21,12 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { flagOf, target, wholeNumber } from "../../core/verbs/params.ts";
 import { rolloutHash, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { isApplied } from "../../kubernetes/edits.ts";
-import { undoTarget } from "../../kubernetes/history.ts";
 import { shortImage } from "../../kubernetes/images.ts";
+import { goalOf } from "../../kubernetes/judges/argo-rollout.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { oneRollout } from "../../kubernetes/live/rollouts.ts";
-import { readWithRollouts } from "../../kubernetes/live/workload-ref.ts";
+import { readWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
+import { undoTarget } from "../../kubernetes/revisions/undo-target.ts";
 import { editsToRevision } from "../cluster/edits/to-revision.ts";
 import { patchDeployments } from "../cluster/rights/access.ts";
 import { listMarkedRevisions } from "../cluster/workloads/bad-revisions.ts";

@@ -4,7 +4,7 @@ import { gapParts } from "../../changes/render/gaps.ts";
 import { fullName, typedName } from "../../core/kube/kube.ts";
 import { code, type Message, message, type Piece } from "../../core/messages/message.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { formatKubectlAge } from "../../core/time/duration.ts";
+import { formatKubectlAge } from "../../core/time/format-age.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, scope } from "../../core/verbs/params.ts";
 import { gone } from "../../kubernetes/live/live.ts";

@@ -9,7 +9,8 @@ import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
-import { hasEnded, isSchedule } from "../../kubernetes/spark/application.ts";
+import { isSchedule } from "../../kubernetes/spark/application.ts";
+import { hasEnded } from "../../kubernetes/spark/state.ts";
 import { asDelete, onApplications, ownersOf, seeState, workIsLost } from "./applications/plan.ts";
 import { readRuns, sparkTarget } from "./applications/read.ts";
 

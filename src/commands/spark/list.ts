@@ -9,7 +9,8 @@ import { defineRead } from "../../core/verbs/action.ts";
 import { clusterIn, place } from "../../core/verbs/params.ts";
 import { type Listed, listerOf } from "../../kubernetes/live/list.ts";
 import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
-import { applications, hasEnded, isSchedule, newestFirst, schedules } from "../../kubernetes/spark/application.ts";
+import { applications, isSchedule, schedules } from "../../kubernetes/spark/application.ts";
+import { hasEnded, newestFirst } from "../../kubernetes/spark/state.ts";
 import { executorStates, iconOf, isFailing, ranMs, shownState, small } from "./applications/format.ts";
 
 type Found = Pick<Listed, "items" | "gaps">;

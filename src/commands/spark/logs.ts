@@ -7,7 +7,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flagOf, wholeNumber } from "../../core/verbs/params.ts";
 import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
-import { driverOf, executorsOf, stateOf } from "../../kubernetes/spark/application.ts";
+import { driverOf, executorsOf, stateOf } from "../../kubernetes/spark/state.ts";
 import { logs } from "../cluster/logs.ts";
 import { seeState } from "./applications/plan.ts";
 import { readRun, sparkTarget } from "./applications/read.ts";

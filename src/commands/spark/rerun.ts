@@ -10,15 +10,9 @@ import { defineChange } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { creationFrom, type Origin, readOrigin, runsWithinMs } from "../../kubernetes/live/made-from.ts";
 import { executorCount, memoryFormula } from "../../kubernetes/spark/advice.ts";
-import {
-  hasEnded,
-  isSchedule,
-  isSuspended,
-  runSpecOf,
-  scheduleOf,
-  submissionOf,
-} from "../../kubernetes/spark/application.ts";
+import { isSchedule, isSuspended, runSpecOf } from "../../kubernetes/spark/application.ts";
 import { sizeOf } from "../../kubernetes/spark/size.ts";
+import { hasEnded, scheduleOf, submissionOf } from "../../kubernetes/spark/state.ts";
 import { costOf } from "./applications/cost.ts";
 import { asApply, asDelete, goalOf, onApplications, ownersOf, seeState, workIsLost } from "./applications/plan.ts";
 import { sparkTarget } from "./applications/read.ts";

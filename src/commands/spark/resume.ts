@@ -6,7 +6,8 @@ import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
-import { hasEnded, isSchedule, isSuspended, stateOf, submissionOf } from "../../kubernetes/spark/application.ts";
+import { isSchedule, isSuspended } from "../../kubernetes/spark/application.ts";
+import { hasEnded, stateOf, submissionOf } from "../../kubernetes/spark/state.ts";
 import { asApply, goalOf, notAcknowledged, ownersOf, patchBoth, seeState } from "./applications/plan.ts";
 import { sparkTarget } from "./applications/read.ts";
 

@@ -10,16 +10,9 @@ import { formatDuration, hourMs } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { momentAt } from "../../kubernetes/health/times.ts";
 import { executorCount } from "../../kubernetes/spark/advice.ts";
-import {
-  driverOf,
-  errorOf,
-  hasEnded,
-  hasFailed,
-  isSchedule,
-  isSuspended,
-  runSpecOf,
-} from "../../kubernetes/spark/application.ts";
+import { isSchedule, isSuspended, runSpecOf } from "../../kubernetes/spark/application.ts";
 import { sizeOf } from "../../kubernetes/spark/size.ts";
+import { driverOf, errorOf, hasEnded, hasFailed } from "../../kubernetes/spark/state.ts";
 import { brief } from "../diagnose/brief.ts";
 import { reasonIn } from "../diagnose/log-reason.ts";
 import { costOf, hourlyCost } from "./applications/cost.ts";

@@ -5,7 +5,8 @@ import { typedName } from "../../core/kube/kube.ts";
 import { refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
-import { hasEnded, isSchedule, isSuspended, stateOf } from "../../kubernetes/spark/application.ts";
+import { isSchedule, isSuspended } from "../../kubernetes/spark/application.ts";
+import { hasEnded, stateOf } from "../../kubernetes/spark/state.ts";
 import {
   asApply,
   asDelete,

@@ -10,7 +10,8 @@ import { dayMs } from "../../core/time/duration.ts";
 import { readMoment } from "../../core/time/moment.ts";
 import { defineChange, type SettleContext } from "../../core/verbs/action.ts";
 import type { TypedArgs } from "../../core/verbs/context.ts";
-import { flag, flagOf, readDuration, withKeyword, word } from "../../core/verbs/params.ts";
+import { flag, flagOf, withKeyword, word } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 import { readScope } from "../emergencies/restrictions/freeze-scope.ts";
 
 const example = "window open production/shop for 2h because of the database upgrade";

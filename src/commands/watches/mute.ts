@@ -6,7 +6,8 @@ import type { Notice } from "../../core/records/watch.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { dayMs, formatDuration } from "../../core/time/duration.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { optionalWordOf, readDuration, withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { optionalWordOf, withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 
 import type {} from "../../features/watches/model/mutes.ts";
 import type { Watches } from "../../features/watches/model/port.ts";

@@ -8,7 +8,8 @@ import { readTopics, type WatchScope, watchableKinds } from "../../core/records/
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { dayMs, hourMs, minuteMs } from "../../core/time/duration.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
-import { flagOf, listFlagOf, readDuration, scope, type Target, withKeyword } from "../../core/verbs/params.ts";
+import { flagOf, listFlagOf, scope, type Target, withKeyword } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 import { clusterNamesIn } from "../../core/verbs/several-clusters.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 

@@ -4,7 +4,7 @@ import { clusterLabelKeys } from "../../core/config/cluster-settings.ts";
 import type { Config } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { listAt, textAt } from "../../core/json/json.ts";
-import { severities } from "../../core/records/incident.ts";
+import { severities } from "../../core/records/incident-status.ts";
 import { prefixProblemPaths, uniqueNames } from "../checks.ts";
 import { channel, clock, isRealZone, name, weekdayList, zone } from "../kinds.ts";
 import { unlessKnown } from "../suggestion.ts";

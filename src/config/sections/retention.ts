@@ -2,7 +2,8 @@
 import type { Config, RetentionConfig } from "../../core/config/config.ts";
 import * as s from "../../core/config/settings.ts";
 import { textAt } from "../../core/json/json.ts";
-import { dayMs, formatWholeDaysOrHours } from "../../core/time/duration.ts";
+import { dayMs } from "../../core/time/duration.ts";
+import { formatWholeDaysOrHours } from "../../core/time/format-age.ts";
 
 export const retention = s.object(
   "When old data is deleted. Default: never. The audit log stays verifiable (docs/security/audit-log.md). Changes of this section need approval.",

@@ -3,7 +3,7 @@ import { at, type Json, listAt, textAt } from "../json/json.ts";
 import type { ServiceSettings } from "../ports/statements.ts";
 import { approvalService } from "../records/statement.ts";
 import { dayMs } from "../time/duration.ts";
-import { readDuration } from "../verbs/params.ts";
+import { readDuration } from "../verbs/read-args.ts";
 import * as s from "./settings.ts";
 
 const matching = (pattern: string, example: string) => s.kind<string>({ type: "string", pattern, examples: [example] });

@@ -1,5 +1,7 @@
 // Tells which cluster an outside system's data belongs to, by the system's cluster label and aliases.
+
 import { type Refusal, refuse } from "../refusal.ts";
+import { defaultLabel } from "./covered-clusters.ts";
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -34,9 +36,6 @@ export interface UnknownCluster {
   readonly label: string;
   readonly value: string;
 }
-
-/** The label of kubernetes-mixin. Alerts are read by it even where no label is configured. */
-export const defaultLabel = "cluster";
 
 export const emptyScope: ClusterScope = { clusters: [], known: [], label: null, aliases: {} };
 /** The view of a port that is not narrowed to a cluster. */

@@ -3,7 +3,7 @@
 import type { Json, JsonObject } from "../json/json.ts";
 import { isRefusal } from "../refusal.ts";
 import { durationPattern } from "../time/duration.ts";
-import { readDuration } from "../verbs/params.ts";
+import { readDuration } from "../verbs/read-args.ts";
 
 /** A part of a JSON Schema (2020-12), as far as it is used here. */
 export interface Schema {

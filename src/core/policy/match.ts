@@ -3,7 +3,7 @@
 import type { GroupName } from "../ids.ts";
 import type { Assurance } from "../person.ts";
 import type { CiCondition } from "../records/ci.ts";
-import type { Severity } from "../records/incident.ts";
+import type { Severity } from "../records/incident-status.ts";
 import type { HealthCondition } from "../records/promotion.ts";
 import type { GateCondition } from "../records/quality.ts";
 import type { Calendar, WeeklyWindow } from "./policy-times.ts";

@@ -1,7 +1,7 @@
 // Types for a policy test case: a simulated request and the expected decision.
 
 import type { Assurance } from "../person.ts";
-import type { Severity } from "../records/incident.ts";
+import type { Severity } from "../records/incident-status.ts";
 import type { Place, Question } from "./policy.ts";
 
 export interface PolicyCase {

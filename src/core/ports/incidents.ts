@@ -1,8 +1,9 @@
 // The ports for incidents: reads and writes in the store, and the operations of the incident verbs.
 
 import type { RequestId } from "../ids.ts";
-import type { Incident, IncidentState, TimelineEntry, TimelineKind } from "../records/incident.ts";
+import type { Incident, TimelineEntry, TimelineKind } from "../records/incident.ts";
 import type { Report, ReportVersion } from "../records/incident-report.ts";
+import type { IncidentState } from "../records/incident-status.ts";
 
 export interface IncidentFilter {
   readonly states?: readonly IncidentState[];

@@ -1,7 +1,7 @@
 // The incident facts that the policy sees, and the record of whether an incident relaxed a request.
 
 import type { PolicyRequester } from "../policy/requester.ts";
-import type { IncidentState, Service, Severity } from "./incident.ts";
+import type { IncidentState, Service, Severity } from "./incident-status.ts";
 
 export interface IncidentFacts {
   /** The ongoing incidents, without drills. Restricting rules count these. */

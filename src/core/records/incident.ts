@@ -1,6 +1,6 @@
 // Types for a stored incident, its timeline and the incident settings.
 
-import type { ClusterSettings } from "../config/cluster-settings.ts";
+import type { ClusterSettings } from "../config/covered-clusters.ts";
 import type { TrackerConfig } from "../config/tracker.ts";
 import type { RequestId } from "../ids.ts";
 import type { Picture } from "../messages/picture.ts";
@@ -12,28 +12,15 @@ import type { Drill, DrillsConfig } from "./drill.ts";
 import type { FollowUp } from "./follow-up.ts";
 import type { MeasuredImpact } from "./incident-impact.ts";
 import type { ReportState } from "./incident-report.ts";
-
-/** The worst first. */
-export const severities = ["P0", "P1", "P2", "P3"] as const;
-export type Severity = (typeof severities)[number];
+import { type IncidentState, type Service, type Severity, severities } from "./incident-status.ts";
 
 export const incidentRoles = ["lead", "communications", "scribe"] as const;
 export type IncidentRole = (typeof incidentRoles)[number];
-
-export type IncidentState = "open" | "mitigated" | "resolved" | "merged";
-export const ongoingStates: readonly IncidentState[] = ["open", "mitigated"];
 
 /** The maximum length of a note or an update, in characters. */
 export const maxNoteLength = 2_500;
 
 export const incidentIdPattern = /^#?inc-[1-9]\d{0,8}$/i;
-
-/** Names only, since the cluster may be down and the workload may be created again. */
-export interface Service {
-  readonly cluster: string;
-  readonly namespace: string | null;
-  readonly name: string | null;
-}
 
 export type SeveritySource =
   /** The default, or what the label of an alert suggests. */
@@ -231,25 +218,15 @@ export interface IncidentsConfig {
   readonly severityLabels: Readonly<Record<string, Severity>>;
 }
 
-export const isOngoing = ({ state }: Pick<Incident, "state">): boolean => ongoingStates.includes(state);
-
 /** The outbox key of its pinned summary. */
 export const summaryKey = ({ room }: Incident): string => `summary:${room.name}`;
 
 export const isWorse = (one: Severity, than: Severity): boolean => severities.indexOf(one) < severities.indexOf(than);
 
-/** Formats the service as a target is typed. */
-export function serviceText({ cluster, namespace, name }: Service): string {
-  return `${cluster}:${namespace === null ? "" : `${namespace}/`}${name ?? ""}`;
-}
-
 /** Where its messages go; null while Slack has not created the channel, and once that is archived. */
 export function channelOf({ room }: Incident): string | null {
   return room.isArchived ? null : (room.channelId ?? room.fallback);
 }
-
-/** How many incidents can be open at once. Each duplicate check reads all of them. */
-export const maxOngoingIncidents = 200;
 
 export function readIncidentId(text: string): string | Refusal {
   const id = /^\d+$/.test(text) ? `inc-${text}` : text.toLowerCase().replace(/^#/, "");

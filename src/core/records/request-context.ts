@@ -3,7 +3,7 @@
 import type { Access } from "../kube/access.ts";
 import type { Text } from "../messages/message.ts";
 import type { Target } from "../verbs/params.ts";
-import type { Severity } from "./incident.ts";
+import type { Severity } from "./incident-status.ts";
 
 export interface RequestContext {
   /** As it was when the request was made. Never a private one. */

@@ -118,7 +118,4 @@ export interface Schedule extends Omit<Repeat, "times" | "replaces"> {
   readonly count: number;
 }
 
-/** The verb of a step that only asks people whether the run may go on. */
-export const approvalStepVerb = "runbook approval";
-
 export const runRunbookVerb = "run runbook";

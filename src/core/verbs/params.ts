@@ -2,7 +2,6 @@
 import type { ObjectRef } from "../kube/kube.ts";
 import type { Refusal } from "../refusal.ts";
 import { isRefusal, refuse } from "../refusal.ts";
-import { parseDuration } from "../time/duration.ts";
 
 /**
  * A verb's parameter. `place` is `word` (positional), `rest` (all remaining words), `flag` (--name VALUE), `switch`
@@ -226,33 +225,10 @@ export function withKeyword<T>(word: string, param: Param<T>): Param<T> {
   return { ...param, after: word };
 }
 
-/** `90s 15m 1h30m 3d` in milliseconds; nothing else, so that no two people read it differently. */
-export function readDuration(text: string): number | Refusal {
-  return (
-    parseDuration(text) ?? refuse("bad-argument", `“${text}” is not a duration.`, "Write it like 90s, 15m, 2h or 3d.")
-  );
-}
-
 /** Wraps a reader so that its refusals end with a valid example command. */
 export function withExample<T>(command: string, read: (text: string) => T | Refusal): (text: string) => T | Refusal {
   return (text) => {
     const value = read(text);
     return isRefusal(value) ? refuse(value.code, value.message, `${value.hint} Example: \`/ops ${command}\``) : value;
   };
-}
-
-/** Reads every parameter of a verb; the first refusal wins. Targets are handed in, resolved. */
-export function readArgs<P extends Params>(
-  params: P,
-  typed: Readonly<Record<string, string>>,
-  targets: Readonly<Record<string, unknown>>,
-): ArgsOf<P> | Refusal {
-  const args: Record<string, unknown> = Object.create(null) as Record<string, unknown>;
-  for (const [name, param] of Object.entries(params)) {
-    const value =
-      param.place === "target" ? targets[name] : param.read(Object.hasOwn(typed, name) ? typed[name] : undefined);
-    if (isRefusal(value)) return value;
-    args[name] = value;
-  }
-  return args as ArgsOf<P>;
 }

@@ -12,7 +12,8 @@ import { allObjectChanges, objectChanges, type Plan } from "../../core/records/p
 import { isApprovedWithRun, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { podFigures } from "../../kubernetes/pod-figures.ts";
-import { clusterConfig, type Deps } from "../deps.ts";
+import { clusterConfig } from "../cluster-config.ts";
+import type { Deps } from "../deps.ts";
 import { specDigestOf, specMarksOf } from "./changed-since.ts";
 import { cachedOverview, cachedPods, readPods } from "./pods.ts";
 import { podsBefore } from "./pods-before.ts";

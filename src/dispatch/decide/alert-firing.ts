@@ -1,7 +1,7 @@
 // Checks whether the trusted alert that gives an incident its powers still fires.
 
 import type { ClusterScope } from "../../core/config/cluster-scope.ts";
-import { webhookSenders } from "../../core/config/cluster-settings.ts";
+import { webhookSenders } from "../../core/config/covered-clusters.ts";
 import type { AlertSource } from "../../core/ports/signals.ts";
 import { type FiredAlert, fingerprintOf } from "../../core/records/alert.ts";
 import type { Incident } from "../../core/records/incident.ts";

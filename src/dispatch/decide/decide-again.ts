@@ -3,9 +3,9 @@
 import { withVotesOf } from "../../approvals/policy/steps.ts";
 import type { Decision } from "../../core/policy/policy.ts";
 import { type Plan, withTypedAs } from "../../core/records/plan.ts";
+import { approvalStepVerb } from "../../core/records/planned-runbook.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isApprovedWithRun } from "../../core/records/request.ts";
-import { approvalStepVerb } from "../../core/records/run.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 import { verbOf } from "../hooks.ts";

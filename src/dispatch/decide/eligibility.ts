@@ -1,11 +1,11 @@
 // Looks up the current eligibility of a request's voters, and of everybody who could approve it.
 
-import { eligibilityOf, type Eligibility as RequestStatus } from "../../approvals/lifecycle/events.ts";
+import type { Eligibility as RequestStatus } from "../../approvals/lifecycle/events.ts";
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { type Candidate, waitingFor } from "../../approvals/quorum/eligible.ts";
 import { isOwn } from "../../approvals/quorum/own-request.ts";
 import { canHelp, groupsOf, openPart, type Voter } from "../../approvals/quorum/quorum.ts";
-import { bestSlotsOn } from "../../approvals/quorum/voting-rights.ts";
+import { bestSlotsOn, eligibilityOf } from "../../approvals/quorum/voting-rights.ts";
 import type { GroupName, HumanId } from "../../core/ids.ts";
 import { isHuman, type Person, type PersonRef, refOf } from "../../core/person.ts";
 import type { Requirement } from "../../core/policy/policy.ts";

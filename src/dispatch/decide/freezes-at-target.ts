@@ -4,7 +4,8 @@ import type { Question } from "../../core/policy/policy.ts";
 import type { FreezeQuery, FreezeTimes } from "../../core/ports/freezes.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
-import { freezesKnown, freezesOrRefusal } from "../emergencies/read-freezes.ts";
+import { freezesKnown } from "../emergencies/known-freezes.ts";
+import { freezesOrRefusal } from "../emergencies/read-freezes.ts";
 import { type LiveSimulationDeps, placesSeen, simulateAtPlaces } from "../plan/simulate-live.ts";
 
 type View = LiveSimulationDeps & Pick<Deps, "policy" | "freezesNow" | "log">;

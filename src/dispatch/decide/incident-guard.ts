@@ -3,7 +3,7 @@
 import { asksAboutIncidents } from "../../approvals/policy/match-incident.ts";
 import type { IncidentReads } from "../../core/ports/incidents.ts";
 import type { Incident } from "../../core/records/incident.ts";
-import { isOngoing, maxOngoingIncidents, ongoingStates } from "../../core/records/incident.ts";
+import { isOngoing, maxOngoingIncidents, ongoingStates } from "../../core/records/incident-status.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Refusal } from "../../core/refusal.ts";

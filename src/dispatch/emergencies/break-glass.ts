@@ -22,7 +22,7 @@ import type {
 import type { Store, Tx } from "../../core/ports/store.ts";
 import type { BreakGlass, Review } from "../../core/records/break-glass.ts";
 import { objectChanges, type Plan } from "../../core/records/plan.ts";
-import { activeBreakGlassUse, isOver, type Request } from "../../core/records/request.ts";
+import { isOver, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { decideAgain } from "../decide/decide-again.ts";
@@ -167,9 +167,4 @@ function notConfirmed(deps: Deps, request: Request, { by, token, typed }: BreakG
     `Nothing was started: you typed “${typed.id}” and “${typed.target}” instead of “${request.id}” and “${target}”.`,
     again,
   );
-}
-
-/** True only if the policy allowed it at the time of the use, and still does. */
-export function goesThroughFreezes(deps: Pick<Deps, "policy">, request: Request): boolean {
-  return activeBreakGlassUse(request)?.throughFreezes === true && deps.policy().breakGlass?.throughFreezes === true;
 }

@@ -15,7 +15,8 @@ import { plainEvent } from "../audit-events.ts";
 import { freezesAtTarget } from "../decide/freezes-at-target.ts";
 import type { Deps } from "../deps.ts";
 import { entryOf, withEntry } from "../execute/setting-entry.ts";
-import { freezesKnown, snapshotOrRefusal } from "./read-freezes.ts";
+import { freezesKnown } from "./known-freezes.ts";
+import { snapshotOrRefusal } from "./read-freezes.ts";
 
 /** Reads the store on each call, so every process sees a new freeze with its next question. */
 export function freezesInStore(store: Pick<Store, "settings">, clock: Pick<Clock, "now">): FreezesNow {

@@ -8,7 +8,7 @@ import type { EffectChange, Goal } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
-import { goesThroughFreezes } from "../emergencies/break-glass.ts";
+import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
 import type { ChangeStep, CutShort, ExecutionDeps } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 import type { MaySend } from "./context.ts";

@@ -6,7 +6,7 @@ import { formatRequester } from "../../core/records/agent.ts";
 import { formatReleaseArgs, isPending, type ReleaseChange, revisionAfter } from "../../core/records/helm.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { goesThroughFreezes } from "../emergencies/break-glass.ts";
+import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
 import type { ChangeStep, CutShort, ExecutionContext } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 import type { MaySend } from "./context.ts";

@@ -18,7 +18,7 @@ import { recheckBreakGlass } from "../decide/recheck-break-glass.ts";
 import { refreshIdentities } from "../decide/refresh-identities.ts";
 import { checkSamePolicy } from "../decide/same-policy.ts";
 import type { Deps } from "../deps.ts";
-import { goesThroughFreezes } from "../emergencies/break-glass.ts";
+import { goesThroughFreezes } from "../emergencies/read-freezes.ts";
 import type { ApplyOutcome, ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { checkStart } from "../hooks.ts";
 import { versionMismatch } from "../known-version.ts";

@@ -7,7 +7,7 @@ import type { Cluster, WriteOutcome } from "../../core/ports/clusters.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
-import { clusterConfig } from "../deps.ts";
+import { clusterConfig } from "../cluster-config.ts";
 import type { ApplyOutcome, ChangeStep, CutShort, ExecutionContext } from "../handling.ts";
 import { transition } from "../request/transition.ts";
 import { leaseMs, writeDeadlineMs } from "./context.ts";

@@ -4,7 +4,7 @@
 
 import { exactName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { DiagnosedCause } from "../../core/records/diagnosed-cause.ts";
-import { serviceText } from "../../core/records/incident.ts";
+import { serviceText } from "../../core/records/incident-status.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { escapedText } from "../../core/verbs/command-text.ts";
 import { checkEverAllowed } from "../decide/ever-allowed.ts";

@@ -1,7 +1,8 @@
 // Gathers the context of a new request for its card. The request waits a moment for it; what comes later is added then.
 
 import { within } from "../../core/async/within.ts";
-import { channelOf, type Incident, isOngoing } from "../../core/records/incident.ts";
+import { channelOf, type Incident } from "../../core/records/incident.ts";
+import { isOngoing } from "../../core/records/incident-status.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { IncidentBrief, RequestContext } from "../../core/records/request-context.ts";
 import { errorMessage } from "../../core/text/error-message.ts";

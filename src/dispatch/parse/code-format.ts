@@ -2,8 +2,8 @@
 
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { asTypedParam, takesNext } from "./as-typed.ts";
+import { flagName } from "./command-text.ts";
 import { proseParam } from "./prose.ts";
-import { flagName } from "./usage.ts";
 
 export interface FoundVerb {
   readonly action: AnyAction;

@@ -3,8 +3,6 @@
 import type { Request } from "../../core/records/request.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
-import { endOf, inQuotes } from "./last-word.ts";
-import { flagName } from "./usage.ts";
 
 interface More {
   readonly reason?: string | null;
@@ -50,4 +48,19 @@ export function formatRequestAgainHint(
 
 function quoted(value: string): string {
   return value === "" || value.includes(" ") || /^["']|`/.test(value) ? `"${value}"` : value;
+}
+
+/** The target that may end this text, or null. */
+export function endOf({ params }: AnyAction, text: string): string | null {
+  return Object.entries(params).find(([, { target }]) => target?.endsText === text)?.[0] ?? null;
+}
+
+/** So that it is read as the same text again. */
+export function inQuotes(text: string): string {
+  const quote = ['"', "'", "`"].find((one) => !text.includes(one)) ?? "";
+  return `${quote}${text}${quote}`;
+}
+
+export function flagName(key: string): string {
+  return key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }

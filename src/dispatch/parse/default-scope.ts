@@ -2,8 +2,8 @@
 
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Origin } from "../../core/ports/surface.ts";
-import type { Service } from "../../core/records/incident.ts";
-import { serviceText } from "../../core/records/incident.ts";
+import type { Service } from "../../core/records/incident-status.ts";
+import { serviceText } from "../../core/records/incident-status.ts";
 import { changedObjects } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";

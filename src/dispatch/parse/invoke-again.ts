@@ -6,7 +6,8 @@ import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Invocation } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { type Param, readArgs, type Target } from "../../core/verbs/params.ts";
+import type { Param, Target } from "../../core/verbs/params.ts";
+import { readArgs } from "../../core/verbs/read-args.ts";
 import { readTarget } from "./target.ts";
 
 export interface Invoked {

@@ -6,12 +6,8 @@ import type { RefusalCode } from "../../core/refusal-codes.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { TargetSpec } from "../../core/verbs/params.ts";
 import { withoutQuotes } from "./as-typed.ts";
+import { endOf } from "./command-text.ts";
 import { nameAndTarget } from "./name-and-target.ts";
-
-/** The target that may end this text, or null. */
-export function endOf({ params }: AnyAction, text: string): string | null {
-  return Object.entries(params).find(([, { target }]) => target?.endsText === text)?.[0] ?? null;
-}
 
 /** Parameter → text. What stands in quotes is no target. A last word keeps its backticks, since it may be text. */
 export function splitLastWord(action: AnyAction, key: string, said: string): Readonly<Record<string, string>> {
@@ -24,12 +20,6 @@ export function splitLastWord(action: AnyAction, key: string, said: string): Rea
   if (end === null || last === "") return { [key]: text };
   const before = withoutQuotes(said.slice(0, -last.length).trim());
   return before === "" ? { [end]: last } : { [key]: before, [end]: last };
-}
-
-/** So that it is read as the same text again. */
-export function inQuotes(text: string): string {
-  const quote = ['"', "'", "`"].find((one) => !text.includes(one)) ?? "";
-  return `${quote}${text}${quote}`;
 }
 
 const namesNone: readonly RefusalCode[] = [

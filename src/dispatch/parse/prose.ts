@@ -4,7 +4,7 @@ import { nearest } from "../../core/text/nearest.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { FlagsAndText } from "./as-typed.ts";
 import { withoutQuotes } from "./as-typed.ts";
-import { flagName } from "./usage.ts";
+import { flagName } from "./command-text.ts";
 
 export function proseParam({ params }: AnyAction): string | null {
   return Object.entries(params).find(([, { isProse }]) => isProse === true)?.[0] ?? null;

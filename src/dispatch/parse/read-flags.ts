@@ -4,8 +4,9 @@ import { type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import { noUndoOfVerb } from "../../core/verbs/undo-if-worse.ts";
+import { flagName } from "./command-text.ts";
 import { flagHabits } from "./habits.ts";
-import { commonFlags, flagName, placeholderOf } from "./usage.ts";
+import { commonFlags, placeholderOf } from "./usage.ts";
 
 export interface Flags {
   readonly typed: Readonly<Record<string, string>>;

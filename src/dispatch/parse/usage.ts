@@ -5,6 +5,7 @@ import type { AnyAction } from "../../core/verbs/action.ts";
 import { shownExample } from "../../core/verbs/command-text.ts";
 import type { Param } from "../../core/verbs/params.ts";
 import { verbWord } from "../../core/verbs/verb-aliases.ts";
+import { flagName } from "./command-text.ts";
 
 /** Flags that every verb of a kind takes. */
 export const commonFlags = {
@@ -15,10 +16,6 @@ export const commonFlags = {
   ],
   own: [],
 } as const satisfies Record<AnyAction["kind"], readonly { name: string; usage: string; summary: string }[]>;
-
-export function flagName(key: string): string {
-  return key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-}
 
 /** One word in capitals that stands for a value. */
 export function placeholderOf(key: string, param: Param<unknown> | undefined): string {

@@ -1,7 +1,6 @@
 // Gives any plan that changes an Argo Rollout the goals and risks that the same change of a Deployment has.
 
 import { podRisks } from "../../approvals/risks/pods.ts";
-import { goalOf } from "../../changes/drafts/argo-rollout.ts";
 import { at, type Json, mapAt, numberAt, textAt } from "../../core/json/json.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
@@ -12,6 +11,7 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { imagesOf } from "../../kubernetes/history.ts";
+import { goalOf } from "../../kubernetes/judges/argo-rollout.ts";
 import { type Live, readLive } from "../../kubernetes/live/live.ts";
 import { isRollout, podTemplateOf, readReferred } from "../../kubernetes/live/rollouts.ts";
 

@@ -9,7 +9,8 @@ import type { Change, PlannedChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { normalizeForChange } from "../../kubernetes/normalise.ts";
-import { clusterConfig, type Deps } from "../deps.ts";
+import { clusterConfig } from "../cluster-config.ts";
+import type { Deps } from "../deps.ts";
 import { podsOf } from "./pods-that-stay.ts";
 
 interface Previewing extends Pick<Deps, "config"> {

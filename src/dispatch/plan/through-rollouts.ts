@@ -1,6 +1,5 @@
 // Makes any plan that changes a Deployment name and watch the Argo Rollouts that run its pods.
 
-import { goalOf } from "../../changes/drafts/argo-rollout.ts";
 import { rolloutOf } from "../../changes/drafts/rollout.ts";
 import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
@@ -8,6 +7,7 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { allObjectChanges, type Draft, type Goal, type PlannedChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
+import { goalOf } from "../../kubernetes/judges/argo-rollout.ts";
 import { clusterOf, type Live } from "../../kubernetes/live/live.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import {

@@ -4,7 +4,7 @@
 import { BoundedMap } from "../../core/bounded-map.ts";
 import { type Store, StoreUnavailable } from "../../core/ports/store.ts";
 import type { Incident } from "../../core/records/incident.ts";
-import { maxOngoingIncidents } from "../../core/records/incident.ts";
+import { maxOngoingIncidents } from "../../core/records/incident-status.ts";
 import { ongoingIncidents } from "../decide/incident-guard.ts";
 import type { Deps } from "../deps.ts";
 

@@ -11,7 +11,7 @@ import { haltTexts } from "../../core/records/halt.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";
 import type { Deps } from "../deps.ts";
-import { freezesKnown } from "../emergencies/read-freezes.ts";
+import { freezesKnown } from "../emergencies/known-freezes.ts";
 import { type Halted, haltKindOf } from "./on-hold.ts";
 
 /** What holds for everybody. */

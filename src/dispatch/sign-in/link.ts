@@ -8,7 +8,7 @@ import type { Authentication } from "../../core/ports/identity-provider.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { AccountLink, SignIn } from "../../core/records/sign-in.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { formatMinutesToDays } from "../../core/time/duration.ts";
+import { formatMinutesToDays } from "../../core/time/format-age.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { decideLink, type Linking } from "../../identity/linking.ts";
 import { appendAudit } from "../append-audit.ts";

@@ -9,7 +9,7 @@ import type { Job } from "../../core/ports/stored-jobs.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { nextStopStep } from "../../kubernetes/gitops/operation.ts";
+import { nextStopStep } from "../../kubernetes/gitops/stop-operation.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import { checkSamePerson, requesterOf } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";

@@ -14,7 +14,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import { requestEvent } from "../../dispatch/audit-events.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { goesThroughFreezes } from "../../dispatch/emergencies/break-glass.ts";
+import { goesThroughFreezes } from "../../dispatch/emergencies/read-freezes.ts";
 import { leaseMs } from "../../dispatch/execute/context.ts";
 import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
 import type { NextChange } from "../../dispatch/feature.ts";

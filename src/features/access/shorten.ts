@@ -1,9 +1,9 @@
 // Lets an approver shorten a requested grant. The request is replanned, and everybody votes on the new plan.
 
-import { eligibilityOf } from "../../approvals/lifecycle/events.ts";
 import { formatRequestEnd, requestAgainHint, requestDetailsHint } from "../../approvals/lifecycle/messages.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { checkVote } from "../../approvals/quorum/may-vote.ts";
+import { eligibilityOf } from "../../approvals/quorum/voting-rights.ts";
 import { newNonce, type RequestId } from "../../core/ids.ts";
 import type { Person } from "../../core/person.ts";
 import type { Invocation } from "../../core/records/plan.ts";

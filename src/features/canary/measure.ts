@@ -13,7 +13,7 @@ import { decideAgain } from "../../dispatch/decide/decide-again.ts";
 import { denied } from "../../dispatch/decide/denied.ts";
 import { checkSamePerson, requesterOf } from "../../dispatch/decide/requester.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { goesThroughFreezes } from "../../dispatch/emergencies/break-glass.ts";
+import { goesThroughFreezes } from "../../dispatch/emergencies/read-freezes.ts";
 import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
 
 /** The requester as they are now, if the canary may go on. */

@@ -2,7 +2,8 @@
 
 import type { FormValues } from "../../core/ports/surface.ts";
 import { refuse } from "../../core/refusal.ts";
-import { optionalWordOf, type Params, readDuration, word, wordOf } from "../../core/verbs/params.ts";
+import { optionalWordOf, type Params, word, wordOf } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 
 interface Compound {
   /** The verb's parameter. */

@@ -1,7 +1,7 @@
 // Words a form's labels and hints for people, from the parameters' names and summaries.
 
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { flagName } from "../../dispatch/parse/usage.ts";
+import { flagName } from "../../dispatch/parse/command-text.ts";
 import { sampleOf } from "../../dispatch/parse/whole-command.ts";
 import type { Question } from "./questions.ts";
 

@@ -3,7 +3,7 @@
 // reliably say what the others hold.
 
 import { appResources } from "../../core/kube/gitops-app.ts";
-import { severities } from "../../core/records/incident.ts";
+import { severities } from "../../core/records/incident-status.ts";
 import { runRunbookVerb } from "../../core/records/run.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Param, TargetSpec } from "../../core/verbs/params.ts";

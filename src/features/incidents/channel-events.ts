@@ -3,7 +3,7 @@
 import type { Person } from "../../core/person.ts";
 import type { ChatEvent } from "../../core/ports/incident-channels.ts";
 import type { Incident } from "../../core/records/incident.ts";
-import { isOngoing } from "../../core/records/incident.ts";
+import { isOngoing } from "../../core/records/incident-status.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";

@@ -3,7 +3,7 @@
 import type { IncidentReads } from "../../core/ports/incidents.ts";
 import { fingerprintOf, startOf } from "../../core/records/alert.ts";
 import type { Incident } from "../../core/records/incident.ts";
-import { isOngoing } from "../../core/records/incident.ts";
+import { isOngoing } from "../../core/records/incident-status.ts";
 import { alertSources } from "../../dispatch/decide/alert-firing.ts";
 import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";
 import type { Deps } from "../../dispatch/deps.ts";

@@ -4,7 +4,7 @@
 import { bold } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";
 import type { Incident } from "../../core/records/incident.ts";
-import { isOngoing } from "../../core/records/incident.ts";
+import { isOngoing } from "../../core/records/incident-status.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Deps } from "../../dispatch/deps.ts";

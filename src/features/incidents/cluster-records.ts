@@ -1,6 +1,6 @@
 // Keeps ongoing incidents with their cluster when it is renamed, so that rules about them still apply there.
 import type { IncidentReads } from "../../core/ports/incidents.ts";
-import { maxOngoingIncidents, ongoingStates } from "../../core/records/incident.ts";
+import { maxOngoingIncidents, ongoingStates } from "../../core/records/incident-status.ts";
 import { counted } from "../../core/text/plural.ts";
 import type { ClusterRecordHooks } from "../../dispatch/feature.ts";
 import { storeIncidentStep } from "./record/store-step.ts";

@@ -3,7 +3,7 @@
 import type { Person } from "../../core/person.ts";
 import { refOf } from "../../core/person.ts";
 import type { SeveritySource } from "../../core/records/incident.ts";
-import { isOngoing, maxOngoingIncidents } from "../../core/records/incident.ts";
+import { isOngoing, maxOngoingIncidents } from "../../core/records/incident-status.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";

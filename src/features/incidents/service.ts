@@ -1,6 +1,6 @@
 // Finds the service that an incident is about, with the person's rights and a timeout, as the cluster may be down.
 
-import type { Service } from "../../core/records/incident.ts";
+import type { Service } from "../../core/records/incident-status.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { isRefusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";

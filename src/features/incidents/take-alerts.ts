@@ -9,7 +9,7 @@ import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import type { FiredAlert, SentAlert } from "../../core/records/alert.ts";
 import type { Incident } from "../../core/records/incident.ts";
-import { maxOngoingIncidents } from "../../core/records/incident.ts";
+import { maxOngoingIncidents } from "../../core/records/incident-status.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { alertSources } from "../../dispatch/decide/alert-firing.ts";
 import { ongoingIncidents } from "../../dispatch/decide/incident-guard.ts";

@@ -1,7 +1,8 @@
 // Takes an incident's roles from deactivated people. Without a lead, the escalation starts again.
 
 import { notice } from "../../core/messages/notice.ts";
-import { incidentRoles, isOngoing } from "../../core/records/incident.ts";
+import { incidentRoles } from "../../core/records/incident.ts";
+import { isOngoing } from "../../core/records/incident-status.ts";
 import { isDeactivated } from "../../dispatch/deactivated.ts";
 import { leadButton } from "./model/message-parts.ts";
 import { changeIncident } from "./record/store-step.ts";

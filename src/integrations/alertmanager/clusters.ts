@@ -3,9 +3,9 @@ import {
   type ClusterScope,
   type ClusterView,
   clusterOfLabels,
-  defaultLabel,
   valuesPattern,
 } from "../../core/config/cluster-scope.ts";
+import { defaultLabel } from "../../core/config/covered-clusters.ts";
 import type { Matcher } from "./matchers.ts";
 import type { Alert } from "./port.ts";
 

@@ -3,7 +3,7 @@ import { textAt } from "../../core/json/json.ts";
 import type { Effect, EffectKey, EffectsOf, SendOutcome } from "../../core/ports/effects.ts";
 import type { EffectChange } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-import { readDuration } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 import { readMatchers } from "./matchers.ts";
 import type { Alertmanager } from "./port.ts";
 import { commentOf, matcherJson, matchersText, thingOf } from "./silence-data.ts";

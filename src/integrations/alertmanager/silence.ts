@@ -1,11 +1,13 @@
 // `silence`: mutes the matching alerts for a time.
 
-import { type ClusterScope, type ClusterView, defaultLabel, formatClusters } from "../../core/config/cluster-scope.ts";
+import { type ClusterScope, type ClusterView, formatClusters } from "../../core/config/cluster-scope.ts";
+import { defaultLabel } from "../../core/config/covered-clusters.ts";
 import { formatRequester } from "../../core/records/agent.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { formatDuration, formatDurationArg } from "../../core/time/duration.ts";
-import { asTyped, readDuration, withExample, withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { asTyped, withExample, withKeyword, wordOf } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 import { narrowed } from "./clusters.ts";
 import { makeSilence } from "./effects.ts";
 import { type Matcher, readMatchers } from "./matchers.ts";

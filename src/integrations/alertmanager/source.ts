@@ -2,7 +2,7 @@
 
 import { firedAlert } from "../../core/alerts/fired-alert.ts";
 import { mapInSlices } from "../../core/async/event-loop.ts";
-import { defaultLabel } from "../../core/config/cluster-scope.ts";
+import { defaultLabel } from "../../core/config/covered-clusters.ts";
 import type { AlertSource } from "../../core/ports/signals.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { Alertmanager } from "./port.ts";

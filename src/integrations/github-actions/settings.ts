@@ -2,7 +2,7 @@
 
 import * as s from "../../core/config/settings.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
-import { readDuration } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 import { appSetting, checkApp } from "../system/github-app.ts";
 
 const matching = (pattern: string, example: string) => s.kind<string>({ type: "string", pattern, examples: [example] });

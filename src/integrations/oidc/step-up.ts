@@ -1,7 +1,7 @@
 // Checks whether a sign-in is as fresh and as strong as a step-up rule demands. Pure.
 import type { JsonObject } from "../../core/json/json.ts";
 import type { StepUp } from "../../core/policy/policy.ts";
-import { formatSecondsToHours } from "../../core/time/duration.ts";
+import { formatSecondsToHours } from "../../core/time/format-age.ts";
 import { classOf, methodsOf } from "./strength.ts";
 
 export interface StepUpCheck {

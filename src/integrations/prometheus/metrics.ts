@@ -4,7 +4,8 @@ import { formatClusters, hasOtherCluster } from "../../core/config/cluster-scope
 import { onlyTheLast, withGapsFirst } from "../../core/messages/partial-period.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { dayMs, hourMs } from "../../core/time/duration.ts";
-import { asTyped, clusterIn, flagOf, readDuration, scope, withExample } from "../../core/verbs/params.ts";
+import { asTyped, clusterIn, flagOf, scope, withExample } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 import { withClusterNote } from "../system/cluster-note.ts";
 import { portForQuery } from "./in-view.ts";
 import { isNamed, namedQuery, needsPlace } from "./named.ts";

@@ -1,7 +1,8 @@
 // `queries`: lists the longest running and longest queued queries, without the values in their text.
 
 import { isRefusal } from "../../core/refusal.ts";
-import { flag, flagOf, readDuration, withExample } from "../../core/verbs/params.ts";
+import { flag, flagOf, withExample } from "../../core/verbs/params.ts";
+import { readDuration } from "../../core/verbs/read-args.ts";
 import { queriesMessage } from "./render.ts";
 import { system } from "./system.ts";
 

@@ -1,7 +1,8 @@
 // Builds and reads an outside system's configuration section: a list of servers with common and own settings.
 import { auth, checkAuth } from "../../core/config/auth.ts";
-import { clusterFieldKeys, clusterLabelKeys, scopeOf } from "../../core/config/cluster-settings.ts";
+import { clusterFieldKeys, clusterLabelKeys } from "../../core/config/cluster-settings.ts";
 import type { Config } from "../../core/config/config.ts";
+import { scopeOf } from "../../core/config/covered-clusters.ts";
 import * as s from "../../core/config/settings.ts";
 import { isJsonObject, type Json, listAt, textAt } from "../../core/json/json.ts";
 import type { AnySystem, Configured } from "./define.ts";

@@ -1,50 +1,15 @@
 // Lists the objects and namespaces that a GitOps app deploys, directly and through its child apps.
 
+import { isSet } from "./inventory.ts";
 import { canonicalJson } from "../../core/json/digest.ts";
-import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
 import { appKinds, type Deployed } from "../../core/kube/gitops-app.ts";
-import type { Locator } from "../../core/kube/kube.ts";
 import { oneLine } from "../../core/text/one-line.ts";
-import { isArgo } from "./app.ts";
+import { inventory, isRemote, kindWord } from "./inventory.ts";
 
 /** With more objects the policy is asked about their namespaces instead. */
 const maxObjects = 100;
 
-const kindWord = (kind: string, group: string): string => `${kind.toLowerCase()}${group && `.${group}`}`;
-
-const isSet = (app: JsonObject): boolean => app.kind === "ApplicationSet";
-
-export function isRemote(app: JsonObject): boolean {
-  if (!isArgo(app)) return at(app, "spec", "kubeConfig") !== undefined;
-  const { server, name } = mapAt(app, "spec", "destination");
-  return server !== "https://kubernetes.default.svc" && name !== "in-cluster";
-}
-
-function inventory(app: JsonObject): readonly Deployed[] {
-  const entries =
-    isArgo(app) || isSet(app)
-      ? listAt(app, "status", "resources").map((one) =>
-          ["namespace", "name", "group", "kind"].map((key) => textAt(one, key)),
-        )
-      : // Flux writes a colon in a name as two underscores. The core group is empty, which looks the same.
-        listAt(app, "status", "inventory", "entries").map((one) => {
-          const parts = textAt(one, "id").split("_");
-          return [parts[0], parts.slice(1, -2).join("_").replaceAll("__", ":"), ...parts.slice(-2)];
-        });
-  return entries.map(([namespace, name = "", group = "", kind = ""]) => ({
-    namespace: namespace || null,
-    kind: kindWord(kind, group),
-    name,
-  }));
-}
-
-export function listsObject(app: JsonObject, { kind, namespace, name }: Locator): boolean {
-  const wanted = kindWord(kind.kind, kind.group);
-  return (
-    !isRemote(app) &&
-    inventory(app).some((one) => one.kind === wanted && one.namespace === namespace && one.name === name)
-  );
-}
 
 /** `anything`: the list of objects says too little, since the revision may bring others. */
 export function deployedBy(app: JsonObject, reach: "listed" | "anything" = "listed"): readonly Deployed[] {
@@ -135,3 +100,4 @@ export function formatChildren({ apps, unread }: Children): string {
     ...(unread.length === 0 ? [] : [`${unread[0]}${more} can't be read, so it counts as deploying anywhere.`]),
   ].join(" ");
 }
+

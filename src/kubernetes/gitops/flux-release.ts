@@ -4,7 +4,7 @@
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { onlyOwned } from "../owned-fields.ts";
 import { helmReleaseOf } from "./claimed-owners.ts";
-import { isRemote } from "./deployed.ts";
+import { isRemote } from "./inventory.ts";
 
 export const helmManager = "helm-controller";
 

@@ -1,7 +1,10 @@
 // Reads which source a Flux object takes its files from, and which apps a new revision of a source reaches.
 
 import { at, type Json, type JsonObject, listAt, textAt } from "../../core/json/json.ts";
-import { type Children, childrenOf, isRemote } from "./deployed.ts";
+import { type Children, childrenOf } from "./deployed.ts";
+import type { FluxName } from "./flux-names.ts";
+import { fluxNameOf, formatFluxName } from "./flux-names.ts";
+import { isRemote } from "./inventory.ts";
 
 export const sourceGroup = "source.toolkit.fluxcd.io";
 
@@ -13,23 +16,6 @@ export const fetchedKinds = {
   HelmRepository: "helmrepositories",
   HelmChart: "helmcharts",
 } as const;
-
-export const requestedAtAnnotation = "reconcile.fluxcd.io/requestedAt";
-export const resetAtAnnotation = "reconcile.fluxcd.io/resetAt";
-
-export interface FluxName {
-  readonly kind: string;
-  readonly namespace: string | null;
-  readonly name: string;
-}
-
-export const formatFluxName = ({ kind, namespace, name }: FluxName): string => `${kind} ${namespace}/${name}`;
-
-export const fluxNameOf = (object: JsonObject): FluxName => ({
-  kind: textAt(object, "kind"),
-  namespace: textAt(object, "metadata", "namespace"),
-  name: textAt(object, "metadata", "name"),
-});
 
 const resolved = (reference: Json, holder: JsonObject): FluxName => ({
   kind: textAt(reference, "kind"),

@@ -1,8 +1,8 @@
-// Starts an Argo CD sync operation from a clean state, recognizes it by its token, and stops it.
+// Starts an Argo CD sync operation from a clean state, and says what holds one back.
 
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { appKinds } from "../../core/kube/gitops-app.ts";
-import { type Call, requestAnnotation } from "../../core/kube/kube.ts";
+import type { Call } from "../../core/kube/kube.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
 import { visible } from "../../core/text/visible.ts";
 import { shortRevision } from "./app.ts";
@@ -44,45 +44,8 @@ export function formatOperation(operation: Json | undefined): string | null {
   );
 }
 
-export const isRunning = (app: JsonObject): boolean =>
-  ["Running", "Terminating"].includes(textAt(app, "status", "operationState", "phase"));
-
-export const terminating = { status: { operationState: { phase: "Terminating" } } };
-
-export const carriesToken = (operation: Json | undefined, token: string): boolean =>
-  listAt(operation, "info").some((one) => textAt(one, "name") === requestAnnotation && textAt(one, "value") === token);
-
 /** The controller keeps such an operation running, and deploys when the window opens (controller/sync.go). */
 export const isBlockedByWindow = (state: JsonObject): boolean =>
   textAt(state, "message").startsWith("Sync operation blocked by sync window");
 
-export type StopStep =
-  /** No operation with the token waits or runs. `phase` is how it ended, if Argo CD still tells. */
-  | { readonly kind: "over"; readonly phase: string }
-  | { readonly kind: "terminating" }
-  | { readonly kind: "withdraw" | "terminate"; readonly patch: JsonObject };
-
-/** The next step towards stopping the sync with this token; another's operation is never touched. null: whoever started it. */
-export function nextStopStep(app: JsonObject, token: string | null, now: number): StopStep {
-  const isMeant = (operation: Json | undefined) =>
-    token === null ? operation !== undefined : carriesToken(operation, token);
-  const state = mapAt(app, "status", "operationState");
-  const phase = isMeant(state.operation) ? textAt(state, "phase") : "";
-  const isWaiting = isMeant(app.operation);
-  if (phase !== "Running" && phase !== "Terminating")
-    return isWaiting ? { kind: "withdraw", patch: { operation: null } } : { kind: "over", phase };
-  // The controller ends no operation while a window blocks it, and none that was withdrawn just as it began.
-  const hasNothingToCleanUp =
-    isWaiting && isBlockedByWindow(state) && listAt(state, "syncResult", "resources").length === 0;
-  if (hasNothingToCleanUp || app.operation === undefined) {
-    const finishedAt = `${new Date(now).toISOString().slice(0, 19)}Z`;
-    const operationState = {
-      phase: "Failed",
-      message: `Operation ${token === null ? "terminated" : "withdrawn: its request has ended"}`,
-      finishedAt,
-    };
-    return { kind: "withdraw", patch: { operation: null, status: { operationState } } };
-  }
-  // As `argocd app terminate-op`: the controller deletes the hooks that run, and ends the operation.
-  return phase === "Running" ? { kind: "terminate", patch: terminating } : { kind: "terminating" };
-}
+export const terminating = { status: { operationState: { phase: "Terminating" } } };

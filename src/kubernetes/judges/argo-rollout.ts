@@ -1,8 +1,11 @@
 // Checks whether the Argo Rollouts controller has done what a verb asked for.
+
 import { at, type JsonObject, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import type { Goal } from "../../core/records/plan.ts";
 import { analysisLines, formatRolloutState, type RolloutState, rolloutState } from "../argo-rollout.ts";
 import { imagesOf } from "../history.ts";
 import type { JobStatus } from "../job-status.ts";
+import type { Live } from "../live/live.ts";
 import type { Judge } from "./judge.ts";
 
 /** `hash` is of the revision that the verb is about. */
@@ -114,4 +117,8 @@ function onTheWay(state: RolloutState, expected: JsonObject): Verdict {
   return state.step > numberAt(expected, -1, "step")
     ? ["succeeded", "It waits at a pause, not fully rolled out."]
     : unseen;
+}
+
+export function goalOf({ ref }: Live, expected: RolloutExpected): Goal {
+  return { kind: "status", object: ref, judge: argoRollout.name, expected };
 }

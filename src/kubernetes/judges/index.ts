@@ -2,7 +2,7 @@
 
 import { argoRollout } from "./argo-rollout.ts";
 import { argoTermination } from "./argo-termination.ts";
-import { fluxSync } from "./flux.ts";
+import { fluxSync } from "./flux-sync.ts";
 import { argoSync } from "./gitops.ts";
 import { helmReleaseJudge } from "./helm-release.ts";
 import type { Judge } from "./judge.ts";

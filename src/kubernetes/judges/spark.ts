@@ -4,7 +4,8 @@ import { type JsonObject, textAt } from "../../core/json/json.ts";
 import type { Progress } from "../../core/ports/clusters.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { JobStatus } from "../job-status.ts";
-import { errorOf, exitIn, formatExit, hasEnded, isSuspended, stateOf, submissionOf } from "../spark/application.ts";
+import { isSuspended } from "../spark/application.ts";
+import { errorOf, exitIn, formatExit, hasEnded, stateOf, submissionOf } from "../spark/state.ts";
 import type { Judge } from "./judge.ts";
 
 /** `name` is as people type it. `from` is the submission before the write. */

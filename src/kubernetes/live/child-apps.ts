@@ -3,7 +3,8 @@
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import type { JsonObject } from "../../core/json/json.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
-import { type ChildName, type Children, childrenOf, isRemote } from "../gitops/deployed.ts";
+import { type ChildName, type Children, childrenOf } from "../gitops/deployed.ts";
+import { isRemote } from "../gitops/inventory.ts";
 import type { Live } from "./live.ts";
 import { readIfPossible } from "./owners.ts";
 

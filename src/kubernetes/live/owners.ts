@@ -7,8 +7,8 @@ import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { isArgo, safeLine } from "../gitops/app.ts";
 import { type Claim, isName } from "../gitops/claimed-owners.ts";
-import { listsObject } from "../gitops/deployed.ts";
 import { isOfRelease, lacksInventory } from "../gitops/flux-release.ts";
+import { listsObject } from "../gitops/inventory.ts";
 import type { Live } from "./live.ts";
 
 /** Where Argo CD's manifests install it. */

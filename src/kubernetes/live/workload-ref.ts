@@ -1,15 +1,12 @@
 // Finds the Argo Rollouts that run a Deployment's pods because their `workloadRef` names it.
 
-import { at, type Json, listAt, mapAt, numberAt, textAt } from "../../core/json/json.ts";
+import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { type Locator, type ObjectRef, typedName } from "../../core/kube/kube.ts";
-import type { Cluster, Clusters } from "../../core/ports/clusters.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { rolloutHash, rolloutResource } from "../argo-rollout.ts";
-import { podsOf } from "../pod-names.ts";
 import { selectorText } from "../selector.ts";
-import { clusterOf, type Live } from "./live.ts";
-import { readWorkload, type Workload } from "./neighbours.ts";
-import { podTemplateOf, readReferred } from "./rollouts.ts";
+import type { Live } from "./live.ts";
 
 export const isDeployment = ({ kind }: Locator): boolean => kind.group === "apps" && kind.kind === "Deployment";
 
@@ -74,47 +71,4 @@ function mayNotList(ref: ObjectRef, rollout: string): Refusal {
     `${rollout} may run the pods of ${typedName(ref)}. You may not list Rollouts in ${ref.namespace}, so the bot could not verify the result.`,
     `Ask a cluster admin for get, list and watch on ${rolloutResource}. Your access: \`/ops whoami\``,
   );
-}
-
-/** Matches the names of a workload's pods, with those that Rollouts run for it. */
-export async function podPatternOf(clusters: Clusters, ref: ObjectRef): Promise<string> {
-  const rollouts = await rolloutsRunning(clusters.get(ref.cluster), ref);
-  const patterns = new Set([ref, ...rollouts.map((one) => one.ref)].map(podsOf));
-  return patterns.size === 1 ? podsOf(ref) : `(${[...patterns].join("|")})`;
-}
-
-export interface WorkloadWithRollouts extends Workload {
-  /** Empty unless it is a Deployment that a `workloadRef` names. */
-  readonly rollouts: readonly Live[];
-  /** What a Rollout's `workloadRef` names, or why that can't be read. A restart or a scale works without it. */
-  readonly referred?: Live | Refusal;
-}
-
-/** The object with the pod template that it runs, as budgets and prices need it. */
-export function withPodTemplate<W extends WorkloadWithRollouts>(live: W): W {
-  const { object, ref, referred } = live;
-  if (referred === undefined || isRefusal(referred)) return live;
-  const template = podTemplateOf({ object, ref, workload: referred });
-  return { ...live, object: { ...object, spec: { ...mapAt(object, "spec"), template } } };
-}
-
-/** The Rollouts that run a Deployment's pods. For reads: empty where they can't be listed. */
-export async function rolloutsRunning(cluster: Cluster | null, ref: ObjectRef): Promise<readonly Live[]> {
-  const all = cluster !== null && isDeployment(ref) ? await listReferringRollouts(cluster, ref.namespace) : [];
-  return isRefusal(all) ? [] : all.filter((one) => refersTo(one, ref));
-}
-
-export async function readWithRollouts(clusters: Clusters, target: ObjectRef): Promise<WorkloadWithRollouts | Refusal> {
-  const cluster = clusterOf(clusters, target.cluster);
-  if (isRefusal(cluster)) return cluster;
-  const [live, all] = await Promise.all([
-    readWorkload(clusters, target),
-    isDeployment(target) ? listReferringRollouts(cluster, target.namespace) : [],
-  ]);
-  if (isRefusal(live)) return live;
-  const referred = await readReferred(clusters, live);
-  if (referred !== null) return { ...live, rollouts: [], referred };
-  if (!isRefusal(all)) return { ...live, rollouts: all.filter((one) => refersTo(one, target)) };
-  const checked = all.code === "cluster-forbids" ? await checkWithoutRollouts(cluster, live) : all;
-  return isRefusal(checked) ? checked : { ...live, rollouts: [] };
 }

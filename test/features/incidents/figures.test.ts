@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { listIncidents } from "../../../src/commands/incidents/list.ts";
-import { type Incident, isOngoing } from "../../../src/core/records/incident.ts";
+import type { Incident } from "../../../src/core/records/incident.ts";
+import { isOngoing } from "../../../src/core/records/incident-status.ts";
 import { svgOf } from "../../../src/integrations/pictures/svg.ts";
 import { declaredAt, owner, sampleIncident } from "../../store/incident-samples.ts";
 import { personNamed } from "../../support/scripted-adapter.ts";

@@ -10,7 +10,7 @@ import { noSystems } from "../../../src/core/ports/systems.ts";
 import { type Draft, effectChanges } from "../../../src/core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../../src/core/refusal.ts";
 import type { CommandContext } from "../../../src/core/verbs/context.ts";
-import { readArgs } from "../../../src/core/verbs/params.ts";
+import { readArgs } from "../../../src/core/verbs/read-args.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { nextText } from "../../../src/integrations/dataos/cron.ts";
 import { effects } from "../../../src/integrations/dataos/effects.ts";

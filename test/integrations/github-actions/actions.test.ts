@@ -10,7 +10,7 @@ import { effectChanges } from "../../../src/core/records/plan.ts";
 import type { Request } from "../../../src/core/records/request.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import type { CommandContext } from "../../../src/core/verbs/context.ts";
-import { readArgs } from "../../../src/core/verbs/params.ts";
+import { readArgs } from "../../../src/core/verbs/read-args.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { whoTriggered } from "../../../src/dispatch/request/deployments.ts";
 import { reachOf } from "../../../src/features/runbooks/plan-step.ts";

@@ -10,7 +10,7 @@ import type { CommandInput } from "../../../src/core/ports/surface.ts";
 import { noSystems } from "../../../src/core/ports/systems.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import type { CommandContext } from "../../../src/core/verbs/context.ts";
-import { readArgs } from "../../../src/core/verbs/params.ts";
+import { readArgs } from "../../../src/core/verbs/read-args.ts";
 import { parse } from "../../../src/dispatch/parse/parse.ts";
 import { respelled } from "../../../src/dispatch/parse/respell.ts";
 import { fieldsOf, specOf } from "../../../src/integrations/operators/schema/fields.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { checkClusterLabel } from "../../../src/cli/doctor/cluster-labels.ts";
 import { viewOf } from "../../../src/core/config/cluster-scope.ts";
-import { type ClusterSettings, scopeOf } from "../../../src/core/config/cluster-settings.ts";
+import { type ClusterSettings, scopeOf } from "../../../src/core/config/covered-clusters.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { addMatcher, matchersOn } from "../../../src/integrations/prometheus/add-matcher.ts";
 import { inView } from "../../../src/integrations/prometheus/in-view.ts";

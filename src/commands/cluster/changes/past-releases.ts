@@ -6,10 +6,10 @@ import type { RecentChange } from "../../../core/ports/recent-changes.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
-import { firstRevisionOf } from "../../../kubernetes/history.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
 import { readLive } from "../../../kubernetes/live/live.ts";
 import { listRevisions } from "../../../kubernetes/live/revisions.ts";
+import { firstRevisionOf } from "../../../kubernetes/revisions/undo-target.ts";
 import type { BotChange } from "./bot-changes.ts";
 
 interface Wanted {

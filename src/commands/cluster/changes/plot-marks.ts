@@ -8,9 +8,9 @@ import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import type { Target } from "../../../core/verbs/params.ts";
-import { firstRevisionOf } from "../../../kubernetes/history.ts";
 import { readLive } from "../../../kubernetes/live/live.ts";
 import { listRevisions } from "../../../kubernetes/live/revisions.ts";
+import { firstRevisionOf } from "../../../kubernetes/revisions/undo-target.ts";
 import { listBotChanges } from "./bot-changes.ts";
 
 const needs = ["clusters", "requests", "policy", "clock"] as const;

@@ -11,7 +11,7 @@ import type { Target } from "../../../core/verbs/params.ts";
 import { clusterFor } from "../../../kubernetes/live/cluster-scope.ts";
 import { clusterOf, gone } from "../../../kubernetes/live/live.ts";
 import { readReferred } from "../../../kubernetes/live/rollouts.ts";
-import { rolloutsRunning } from "../../../kubernetes/live/workload-ref.ts";
+import { rolloutsRunning } from "../../../kubernetes/live/with-rollouts.ts";
 import { settingsUsedBy } from "../../diagnose/needs.ts";
 
 export interface ChangesScope {

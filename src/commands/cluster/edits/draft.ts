@@ -12,7 +12,7 @@ import { isApplied, valueAt } from "../../../kubernetes/edits.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { noNeighbours } from "../../../kubernetes/live/neighbours.ts";
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";
-import type { WorkloadWithRollouts } from "../../../kubernetes/live/workload-ref.ts";
+import type { WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
 import { ownershipFacts } from "../../../kubernetes/ownership.ts";
 import { holderFacts } from "../../rollouts/argo/template.ts";
 import { checkRolledOut } from "../../rollouts/argo/use-rollout.ts";

@@ -8,7 +8,7 @@ import type { Person } from "../../../core/person.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { dayMs } from "../../../core/time/duration.ts";
-import { podPatternOf } from "../../../kubernetes/live/workload-ref.ts";
+import { podPatternOf } from "../../../kubernetes/live/with-rollouts.ts";
 import { checkLogAccess, clustersOf, logServerFor } from "./log-server.ts";
 import { recentRange } from "./search-logs.ts";
 

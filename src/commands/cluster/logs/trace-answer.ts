@@ -12,7 +12,8 @@ import {
   time,
 } from "../../../core/messages/message.ts";
 import type { FoundTrace, FoundTraces, TraceSearchQuery } from "../../../core/ports/trace-search.ts";
-import { formatDuration, formatDurationWithFractions } from "../../../core/time/duration.ts";
+import { formatDuration } from "../../../core/time/duration.ts";
+import { formatDurationWithFractions } from "../../../core/time/format-age.ts";
 
 interface Shown extends FoundTraces {
   readonly sought: TraceSearchQuery;

@@ -9,12 +9,13 @@ import { ownObjectChanges } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { knownBadUndo } from "../../../core/verbs/undo-if-worse.ts";
 import { rolloutHash, rolloutRevision, rolloutState } from "../../../kubernetes/argo-rollout.ts";
-import { isControlledBy, numbersOf, type Revision, withoutHash } from "../../../kubernetes/history.ts";
+import { isControlledBy, type Revision, withoutHash } from "../../../kubernetes/history.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { listRevisions } from "../../../kubernetes/live/revisions.ts";
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";
-import type { WorkloadWithRollouts } from "../../../kubernetes/live/workload-ref.ts";
+import type { WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
 import { isSameNormalized } from "../../../kubernetes/normalise.ts";
+import { numbersOf } from "../../../kubernetes/revisions/undo-target.ts";
 
 /** Oldest first, each with its `problem` if it has one. */
 export async function listMarkedRevisions(

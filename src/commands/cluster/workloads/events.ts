@@ -8,7 +8,7 @@ import { phoneTable } from "../../../core/messages/phone-table.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { counted } from "../../../core/text/plural.ts";
-import { rolloutsRunning } from "../../../kubernetes/live/workload-ref.ts";
+import { rolloutsRunning } from "../../../kubernetes/live/with-rollouts.ts";
 import { ownedBy } from "./owned.ts";
 
 export interface EventLine {

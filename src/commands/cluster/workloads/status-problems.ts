@@ -4,7 +4,7 @@ import { folded } from "../../../core/messages/folded.ts";
 import { type Button, bold, code, type Piece } from "../../../core/messages/message.ts";
 import type { OverviewScope, UnhealthyPod, WorkloadRow } from "../../../core/ports/clusters.ts";
 import { counted } from "../../../core/text/plural.ts";
-import { formatKubectlAge } from "../../../core/time/duration.ts";
+import { formatKubectlAge } from "../../../core/time/format-age.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
 import type { FailedRun } from "./status-runs.ts";
 

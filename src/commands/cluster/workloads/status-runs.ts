@@ -3,7 +3,7 @@ import { textAt } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import { jobStatus } from "../../../kubernetes/job-status.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { hasFailed, scheduleOf, stateOf } from "../../../kubernetes/spark/application.ts";
+import { hasFailed, scheduleOf, stateOf } from "../../../kubernetes/spark/state.ts";
 
 export interface FailedRun {
   readonly object: ObjectRef;

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../core/kube/kube.ts";
 import { changedAt, isTrue } from "../../../kubernetes/health/conditions.ts";
 import { isWanted } from "../../../kubernetes/health/containers.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
-import { hasFailed } from "../../../kubernetes/spark/application.ts";
+import { hasFailed } from "../../../kubernetes/spark/state.ts";
 import type { Cause } from "../cause.ts";
 import { failingResources } from "../custom/harm.ts";
 import { failuresOf } from "../custom/status.ts";

@@ -1,7 +1,8 @@
 // Finds pods that stay on the way to being ready, without an error that another cause names.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { formatMinutesToDays, minuteMs } from "../../../core/time/duration.ts";
+import { minuteMs } from "../../../core/time/duration.ts";
+import { formatMinutesToDays } from "../../../core/time/format-age.ts";
 import { changedAt, isTrue } from "../../../kubernetes/health/conditions.ts";
 import { containerWith, eventsOfContainer, troubleOf } from "../../../kubernetes/health/container-trouble.ts";
 import { containersOf, containerText, isWanted } from "../../../kubernetes/health/containers.ts";

@@ -3,7 +3,8 @@
 import { memoizeWeak } from "../../../core/async/memoize.ts";
 import { textAt } from "../../../core/json/json.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
-import { isSuspended, scheduleOf } from "../../../kubernetes/spark/application.ts";
+import { isSuspended } from "../../../kubernetes/spark/application.ts";
+import { scheduleOf } from "../../../kubernetes/spark/state.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
 import { nameOf } from "../named.ts";

@@ -1,7 +1,8 @@
 // Gathers Spark applications for a diagnosis, with the pods, events and driver logs of those that may be failing.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { appLabel, driverOf, hasFailed, newestFirst, scheduleOf } from "../../../kubernetes/spark/application.ts";
+import { appLabel } from "../../../kubernetes/spark/application.ts";
+import { driverOf, hasFailed, newestFirst, scheduleOf } from "../../../kubernetes/spark/state.ts";
 import { type Named, nameOf } from "../named.ts";
 import { sparkContainer } from "../spark/exits.ts";
 import { isUnsettled } from "../spark/runs.ts";

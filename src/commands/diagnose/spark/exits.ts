@@ -2,7 +2,8 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containersOf } from "../../../kubernetes/health/containers.ts";
-import { type Exit, exitIn } from "../../../kubernetes/spark/application.ts";
+import type { Exit } from "../../../kubernetes/spark/state.ts";
+import { exitIn } from "../../../kubernetes/spark/state.ts";
 
 /** Spark's own container. A pod template may name it otherwise, and then it is the first. */
 export function sparkContainer(pod: KubeObject) {

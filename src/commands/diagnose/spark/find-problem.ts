@@ -7,16 +7,10 @@ import { minuteMs } from "../../../core/time/duration.ts";
 import { containersOf } from "../../../kubernetes/health/containers.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
 import { shortImage } from "../../../kubernetes/images.ts";
-import {
-  type Exit,
-  errorOf,
-  executorsOf,
-  formatExit,
-  hasFailed,
-  runSpecOf,
-  stateOf,
-} from "../../../kubernetes/spark/application.ts";
+import { runSpecOf } from "../../../kubernetes/spark/application.ts";
 import { sizeOf } from "../../../kubernetes/spark/size.ts";
+import type { Exit } from "../../../kubernetes/spark/state.ts";
+import { errorOf, executorsOf, formatExit, hasFailed, stateOf } from "../../../kubernetes/spark/state.ts";
 import { brief } from "../brief.ts";
 import type { Next } from "../finding.ts";
 import { correctFirst, isLasting } from "../lasting-errors.ts";

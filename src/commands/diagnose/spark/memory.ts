@@ -1,9 +1,10 @@
 // Detects whether a Spark driver or executor ran out of heap or of overhead memory.
 // More heap does not help a pod that the kernel killed, and more overhead does not help a full heap.
 import { adviceFor, type MemoryShortage, memoryFormula } from "../../../kubernetes/spark/advice.ts";
-import { hasFailed, type Role, runSpecOf } from "../../../kubernetes/spark/application.ts";
+import { type Role, runSpecOf } from "../../../kubernetes/spark/application.ts";
 import { sparkAmount } from "../../../kubernetes/spark/memory.ts";
 import { sizeOf } from "../../../kubernetes/spark/size.ts";
+import { hasFailed } from "../../../kubernetes/spark/state.ts";
 import type { Evidence } from "../finding.ts";
 import { type SparkProblem, sparkStep } from "./problem.ts";
 import type { Run } from "./runs.ts";

@@ -2,20 +2,18 @@
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { labelsOf } from "../../../core/kube/kube.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
+import { appLabel, isSchedule, isSuspended } from "../../../kubernetes/spark/application.ts";
+import type { Exit } from "../../../kubernetes/spark/state.ts";
 import {
-  appLabel,
   driverOf,
-  type Exit,
   errorOf,
   executorsOf,
   exitIn,
   hasEnded,
-  isSchedule,
-  isSuspended,
   newestFirst,
   scheduleOf,
   stateOf,
-} from "../../../kubernetes/spark/application.ts";
+} from "../../../kubernetes/spark/state.ts";
 import { keyOf, nameOf } from "../named.ts";
 import { isLongOver } from "../past-failures.ts";
 import { namedIn } from "../pod-groups.ts";

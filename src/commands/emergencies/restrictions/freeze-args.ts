@@ -5,7 +5,7 @@ import { dayMs, hourMs } from "../../../core/time/duration.ts";
 import { momentOf, zonedAt } from "../../../core/time/zone.ts";
 import type { SettleContext } from "../../../core/verbs/action.ts";
 import type { TypedArgs } from "../../../core/verbs/context.ts";
-import { readDuration } from "../../../core/verbs/params.ts";
+import { readDuration } from "../../../core/verbs/read-args.ts";
 
 /** The default duration: long enough to think, short enough not to be forgotten. */
 const defaultDurationMs = 4 * hourMs;

@@ -11,7 +11,8 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { dayMs } from "../../../core/time/duration.ts";
 import type { AccessRule } from "../../../core/verbs/action.ts";
-import { readDuration, target } from "../../../core/verbs/params.ts";
+import { target } from "../../../core/verbs/params.ts";
+import { readDuration } from "../../../core/verbs/read-args.ts";
 import { appTitle, formatOutOfSync, isArgo } from "../../../kubernetes/gitops/app.ts";
 import { isApplicationSet } from "../../../kubernetes/gitops/argo-owners.ts";
 import {

@@ -10,8 +10,9 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { appTitle, isArgo, safeLine, shortRevision } from "../../../kubernetes/gitops/app.ts";
 import { revisionOf } from "../../../kubernetes/gitops/argo-history.ts";
-import { isRemote } from "../../../kubernetes/gitops/deployed.ts";
-import { isRunning, nextStopStep, terminating } from "../../../kubernetes/gitops/operation.ts";
+import { isRemote } from "../../../kubernetes/gitops/inventory.ts";
+import { terminating } from "../../../kubernetes/gitops/operation.ts";
+import { isRunning, nextStopStep } from "../../../kubernetes/gitops/stop-operation.ts";
 import { argoTermination } from "../../../kubernetes/judges/argo-termination.ts";
 import { type App, appPatch, asApply, formatApp } from "./app-change.ts";
 

@@ -13,15 +13,13 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AccessRule } from "../../../core/verbs/action.ts";
 import { isName } from "../../../kubernetes/gitops/claimed-owners.ts";
 import { type Children, deployedThrough } from "../../../kubernetes/gitops/deployed.ts";
+import type { FluxName } from "../../../kubernetes/gitops/flux-names.ts";
+import { fluxNameOf, formatFluxName, requestedAtAnnotation } from "../../../kubernetes/gitops/flux-names.ts";
 import {
   appsFedBy,
-  type FluxName,
   fetchedKinds,
-  fluxNameOf,
-  formatFluxName,
   generatedChartOf,
   isStatic,
-  requestedAtAnnotation,
   sourceGroup,
   sourceOf,
   withChildren,

@@ -10,8 +10,8 @@ import { oneLine } from "../../../core/text/one-line.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { appTitle, isArgo, isSuspended, safeLine } from "../../../kubernetes/gitops/app.ts";
 import { type Children, deployedThrough } from "../../../kubernetes/gitops/deployed.ts";
-import { formatFluxName, requestedAtAnnotation, resetAtAnnotation } from "../../../kubernetes/gitops/flux-source.ts";
-import { fluxSync, isOutOfRetries } from "../../../kubernetes/judges/flux.ts";
+import { formatFluxName, requestedAtAnnotation, resetAtAnnotation } from "../../../kubernetes/gitops/flux-names.ts";
+import { fluxSync, isOutOfRetries } from "../../../kubernetes/judges/flux-sync.ts";
 import { type App, appPatch, asApply, boundToSource, deploysNote, formatApp } from "./app-change.ts";
 import { type Fetch, planFetch } from "./flux-fetch.ts";
 

@@ -1,11 +1,12 @@
 // Adapts the plans of `pause` and `resume` to an Argo Rollout.
 
-import { checkAsApproved, goalOf } from "../../../changes/drafts/argo-rollout.ts";
+import { checkAsApproved } from "../../../changes/drafts/argo-rollout.ts";
 import { mergePatchWhile } from "../../../changes/drafts/change.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
+import { goalOf } from "../../../kubernetes/judges/argo-rollout.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
 /** The patch has no status guard, because pausing is right at any step of any revision. */

@@ -1,11 +1,11 @@
 // Adapts the plan of `restart` to an Argo Rollout.
 // A changed template would start a release; `restartAt` only evicts the older pods.
 
-import { goalOf } from "../../../changes/drafts/argo-rollout.ts";
 import { mergePatchWhile } from "../../../changes/drafts/change.ts";
 import { numberAt, textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";
+import { goalOf } from "../../../kubernetes/judges/argo-rollout.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
 export const restartAtOf = ({ object }: Live): string => textAt(object, "spec", "restartAt");

@@ -6,7 +6,7 @@ import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import type { Target } from "../../../core/verbs/params.ts";
-import { rolloutsRunning } from "../../../kubernetes/live/workload-ref.ts";
+import { rolloutsRunning } from "../../../kubernetes/live/with-rollouts.ts";
 
 /** How long the answer waits for the cluster, which may be down while its metrics are not. */
 const timeoutMs = 500;

@@ -4,7 +4,8 @@ import { typedName } from "../../../core/kube/kube.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { isDeployment, type WorkloadWithRollouts } from "../../../kubernetes/live/workload-ref.ts";
+import type { WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
+import { isDeployment } from "../../../kubernetes/live/workload-ref.ts";
 import { templateFacts } from "../../cluster/workloads/template-facts.ts";
 
 /** The workload itself, or the Deployment in a Rollout's `workloadRef`. */

@@ -5,7 +5,7 @@ import { type Refusal, refuse } from "../../../core/refusal.ts";
 import { orCommands } from "../../../core/verbs/command-text.ts";
 import { formatRolloutState, rolloutState } from "../../../kubernetes/argo-rollout.ts";
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";
-import type { WorkloadWithRollouts } from "../../../kubernetes/live/workload-ref.ts";
+import type { WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
 
 export const formatRunBy = ({ ref, rollouts }: WorkloadWithRollouts): string =>
   `The pods of ${typedName(ref)} are run by ${rollouts.map((one) => `Rollout ${one.ref.name}`).join(" and ")} (workloadRef).`;

@@ -12,7 +12,7 @@ import { isRefusal, refuse } from "../../../core/refusal.ts";
 import { dayMs } from "../../../core/time/duration.ts";
 import { momentText, reachedAt, zonedAt } from "../../../core/time/zone.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
-import { readDuration } from "../../../core/verbs/params.ts";
+import { readDuration } from "../../../core/verbs/read-args.ts";
 import type { RunbookDryRun, RunbookService } from "../../../features/runbooks/model/port.ts";
 import { defaultDays, maxDays } from "./flags.ts";
 import { formatScheduleCommand, type ScheduleArgs, withScheduledSuggestions } from "./schedule-command.ts";

@@ -1,7 +1,7 @@
 // Lists a cluster's Secrets without their values, each with the ExternalSecret that fills it.
 import { numberAt, textAt } from "../../../core/json/json.ts";
 import type { ObjectRef } from "../../../core/kube/kube.ts";
-import { formatKubectlAge } from "../../../core/time/duration.ts";
+import { formatKubectlAge } from "../../../core/time/format-age.ts";
 import { statusTime } from "../../../kubernetes/cert-manager.ts";
 import {
   externalSecretKind,

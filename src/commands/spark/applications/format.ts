@@ -3,14 +3,8 @@ import { type JsonObject, textAt } from "../../../core/json/json.ts";
 import { type ObjectRef, typedName } from "../../../core/kube/kube.ts";
 import type { Button, Icon, Part } from "../../../core/messages/message.ts";
 import { momentAt } from "../../../kubernetes/health/times.ts";
-import {
-  executorsOf,
-  hasEnded,
-  hasFailed,
-  isSchedule,
-  isSuspended,
-  stateOf,
-} from "../../../kubernetes/spark/application.ts";
+import { isSchedule, isSuspended } from "../../../kubernetes/spark/application.ts";
+import { executorsOf, hasEnded, hasFailed, stateOf } from "../../../kubernetes/spark/state.ts";
 
 /** The state as kubectl shows it, plus a suspension that is requested but not yet in effect. */
 export function shownState(object: JsonObject): string {

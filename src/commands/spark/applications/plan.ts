@@ -10,16 +10,9 @@ import { type SparkExpected, sparkJudge } from "../../../kubernetes/judges/spark
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { noNeighbours } from "../../../kubernetes/live/neighbours.ts";
 import { ownershipFacts } from "../../../kubernetes/ownership.ts";
-import {
-  hasEnded,
-  isSchedule,
-  isSuspended,
-  runSpecOf,
-  sparkGroup,
-  stateOf,
-  submissionOf,
-} from "../../../kubernetes/spark/application.ts";
+import { isSchedule, isSuspended, runSpecOf, sparkGroup } from "../../../kubernetes/spark/application.ts";
 import { sizeOf } from "../../../kubernetes/spark/size.ts";
+import { hasEnded, stateOf, submissionOf } from "../../../kubernetes/spark/state.ts";
 
 export const onApplications = (...verbs: readonly string[]): AccessRule => ({
   group: sparkGroup,

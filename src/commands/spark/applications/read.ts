@@ -6,7 +6,8 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { target } from "../../../core/verbs/params.ts";
 import { listerOf } from "../../../kubernetes/live/list.ts";
 import { clusterOf, type Live, readLive } from "../../../kubernetes/live/live.ts";
-import { applications, isSchedule, newestFirst, schedules } from "../../../kubernetes/spark/application.ts";
+import { applications, isSchedule, schedules } from "../../../kubernetes/spark/application.ts";
+import { newestFirst } from "../../../kubernetes/spark/state.ts";
 
 export const sparkTarget = target({
   kinds: [applications, schedules],

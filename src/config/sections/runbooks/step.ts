@@ -6,7 +6,7 @@ import { type RiskKind, riskKinds } from "../../../core/policy/risk.ts";
 import { datasetPattern } from "../../../core/records/quality.ts";
 import type { RunbookStep, Task } from "../../../core/runbooks/runbook.ts";
 import { hourMs } from "../../../core/time/duration.ts";
-import { readDuration } from "../../../core/verbs/params.ts";
+import { readDuration } from "../../../core/verbs/read-args.ts";
 import { exactlyOne, keysIn, unlessText } from "../../checks.ts";
 import { groups, name } from "../../kinds.ts";
 import { unlessKnown } from "../../suggestion.ts";

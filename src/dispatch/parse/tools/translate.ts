@@ -1,8 +1,9 @@
 // Translates a command line of kubectl, helm, argocd, flux or gh into the bot's command.
 
 import type { AnyAction } from "../../../core/verbs/action.ts";
+import { flagName } from "../command-text.ts";
 import type { Verbs } from "../parsed.ts";
-import { commonFlags, flagName } from "../usage.ts";
+import { commonFlags } from "../usage.ts";
 import { argocd, flux, gh, helm } from "./delivery.ts";
 import { kubectl } from "./kubectl.ts";
 import { type Line, readLine, type Tool, type Translation } from "./line.ts";

@@ -1,8 +1,8 @@
 // Works out which rights of a role a person would gain over those they have today.
 
 import type { Access, ClusterNames } from "../../../core/kube/access.ts";
+import { accessesOf } from "../../../core/kube/compare-rules.ts";
 import type { RightsRule } from "../../../core/kube/rights.ts";
-import { accessesOf } from "../../../core/kube/rights.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Grant } from "../../../core/records/access.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";

@@ -4,11 +4,10 @@
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { AnyAction } from "../../../core/verbs/action.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
-import { inQuotes } from "../../../dispatch/parse/last-word.ts";
+import { flagName, inQuotes } from "../../../dispatch/parse/command-text.ts";
 import { nameAndTarget } from "../../../dispatch/parse/name-and-target.ts";
 import { parse } from "../../../dispatch/parse/parse.ts";
 import type { Verbs } from "../../../dispatch/parse/parsed.ts";
-import { flagName } from "../../../dispatch/parse/usage.ts";
 
 /** Parameter → text, with `cluster` and `namespace`; a switch that is on holds "". */
 type Values = Readonly<Record<string, string>>;

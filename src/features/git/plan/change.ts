@@ -11,7 +11,7 @@ import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
 import { isArgo, syncsByItself } from "../../../kubernetes/gitops/app.ts";
-import { isRemote } from "../../../kubernetes/gitops/deployed.ts";
+import { isRemote } from "../../../kubernetes/gitops/inventory.ts";
 import type { AppRender, Located } from "../locate/wanted.ts";
 import type { App } from "./apps.ts";
 import { fingerprintOf } from "./fingerprint.ts";

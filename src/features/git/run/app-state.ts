@@ -5,8 +5,8 @@ import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../
 import { conditionOf } from "../../../kubernetes/cert-manager.ts";
 import { appRow, isSyncing, safeLine } from "../../../kubernetes/gitops/app.ts";
 import { revisionOf, sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
-import { carriesToken } from "../../../kubernetes/gitops/operation.ts";
-import { isRetrying, isWaiting } from "../../../kubernetes/judges/flux.ts";
+import { carriesToken } from "../../../kubernetes/gitops/stop-operation.ts";
+import { isRetrying, isWaiting } from "../../../kubernetes/judges/flux-sync.ts";
 
 export interface AppState {
   /** `behind`: it does not have the commit, and no sync runs. */

@@ -5,7 +5,7 @@ import { commitIn } from "../../../core/records/git.ts";
 import type { Goal } from "../../../core/records/plan.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isRefusal } from "../../../core/refusal.ts";
-import { clusterConfig } from "../../../dispatch/deps.ts";
+import { clusterConfig } from "../../../dispatch/cluster-config.ts";
 import { pathsChangedSince } from "../../../dispatch/execute/write-change.ts";
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";

@@ -4,7 +4,7 @@ import type { HostAnswer } from "../../../core/ports/git.ts";
 import type { CommitProgress } from "../../../core/records/commit-progress.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { goesThroughFreezes } from "../../../dispatch/emergencies/break-glass.ts";
+import { goesThroughFreezes } from "../../../dispatch/emergencies/read-freezes.ts";
 import { checkMayWrite } from "../../../dispatch/execute/may-write.ts";
 import { type Entry, record } from "./record.ts";
 import type { Subject } from "./run.ts";

@@ -12,7 +12,7 @@ import { clustersAs, writeDeadlineMs } from "../../../dispatch/execute/context.t
 import type { ExecutionContext } from "../../../dispatch/handling.ts";
 import { appTitle, isArgo } from "../../../kubernetes/gitops/app.ts";
 import { revisionOf, sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
-import { requestedAtAnnotation } from "../../../kubernetes/gitops/flux-source.ts";
+import { requestedAtAnnotation } from "../../../kubernetes/gitops/flux-names.ts";
 import { withoutLastOperation } from "../../../kubernetes/gitops/operation.ts";
 import { operationOf } from "../../../kubernetes/gitops/sync-operation.ts";
 import { clusterOf, type Live } from "../../../kubernetes/live/live.ts";

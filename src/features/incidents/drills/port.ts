@@ -1,7 +1,8 @@
 // Implements the port through which verbs check, stop and list drills.
 
 import { fullName } from "../../../core/kube/kube.ts";
-import { type Incident, isOngoing } from "../../../core/records/incident.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import { isOngoing } from "../../../core/records/incident-status.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
 import { ongoingIncidents } from "../../../dispatch/decide/incident-guard.ts";

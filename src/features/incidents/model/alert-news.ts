@@ -6,7 +6,7 @@ import { time } from "../../../core/messages/message.ts";
 import { notice } from "../../../core/messages/notice.ts";
 import type { FiredAlert } from "../../../core/records/alert.ts";
 import type { Flapping, Incident } from "../../../core/records/incident.ts";
-import { isOngoing } from "../../../core/records/incident.ts";
+import { isOngoing } from "../../../core/records/incident-status.ts";
 import { counted } from "../../../core/text/plural.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import { alertMessage, firstOf } from "./alerts.ts";

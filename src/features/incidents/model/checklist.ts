@@ -6,7 +6,7 @@ import { bold, message } from "../../../core/messages/message.ts";
 import { buttonRow } from "../../../core/messages/notice.ts";
 import type { PersonRef } from "../../../core/person.ts";
 import type { ChecklistItem, Incident } from "../../../core/records/incident.ts";
-import { isOngoing } from "../../../core/records/incident.ts";
+import { isOngoing } from "../../../core/records/incident-status.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { escapedText, orCommands } from "../../../core/verbs/command-text.ts";

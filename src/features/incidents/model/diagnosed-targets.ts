@@ -3,7 +3,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { isClusterObject } from "../../../core/alerts/subject.ts";
 import type { AlertObject } from "../../../core/records/alert.ts";
-import { type Incident, serviceText } from "../../../core/records/incident.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import { serviceText } from "../../../core/records/incident-status.ts";
 import { subjectOf } from "./alerts.ts";
 import { namesIn } from "./open.ts";
 

@@ -2,7 +2,8 @@
 
 import { bold, code, type Message, message, type Piece, time } from "../../../core/messages/message.ts";
 import { drillStages } from "../../../core/records/drill.ts";
-import { type Incident, isOngoing } from "../../../core/records/incident.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import { isOngoing } from "../../../core/records/incident-status.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 
 /** One line for each stage. Only what people achieved can meet a target. */

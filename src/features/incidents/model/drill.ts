@@ -2,7 +2,8 @@
 
 import type { ObjectRef } from "../../../core/kube/kube.ts";
 import { notice } from "../../../core/messages/notice.ts";
-import { type Incident, isOngoing, type Service, serviceText } from "../../../core/records/incident.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import { isOngoing, type Service, serviceText } from "../../../core/records/incident-status.ts";
 import { changedObjects } from "../../../core/records/plan.ts";
 import type { Request } from "../../../core/records/request.ts";
 import type { TemporaryChange } from "../../../core/records/temporary-change.ts";

@@ -1,6 +1,7 @@
 // Computes when an incident escalates, and when its responders are reminded.
-import type { Incident, IncidentsConfig, Severity } from "../../../core/records/incident.ts";
-import { isOngoing } from "../../../core/records/incident.ts";
+import type { Incident, IncidentsConfig } from "../../../core/records/incident.ts";
+import type { Severity } from "../../../core/records/incident-status.ts";
+import { isOngoing } from "../../../core/records/incident-status.ts";
 import { dayMs, minuteMs } from "../../../core/time/duration.ts";
 import { reachedAt, zonedAt } from "../../../core/time/zone.ts";
 

@@ -1,7 +1,8 @@
 // Computes and plots the median times to acknowledge and to resolve incidents, by service and month.
 
 import type { Picture } from "../../../core/messages/picture.ts";
-import { type Incident, serviceText } from "../../../core/records/incident.ts";
+import type { Incident } from "../../../core/records/incident.ts";
+import { serviceText } from "../../../core/records/incident-status.ts";
 import { dayMs, hourMs } from "../../../core/time/duration.ts";
 import { momentText } from "../../../core/time/zone.ts";
 

@@ -4,7 +4,7 @@ import type { Icon, Text } from "../../../core/messages/message.ts";
 import { code, person } from "../../../core/messages/message.ts";
 import { notice } from "../../../core/messages/notice.ts";
 import type { Incident } from "../../../core/records/incident.ts";
-import { isOngoing, serviceText } from "../../../core/records/incident.ts";
+import { isOngoing, serviceText } from "../../../core/records/incident-status.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { tickedByHand, withChecklist } from "./checklist.ts";

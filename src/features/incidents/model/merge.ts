@@ -2,7 +2,8 @@
 
 import { notice } from "../../../core/messages/notice.ts";
 import type { Incident } from "../../../core/records/incident.ts";
-import { isOngoing, isWorse } from "../../../core/records/incident.ts";
+import { isWorse } from "../../../core/records/incident.ts";
+import { isOngoing } from "../../../core/records/incident-status.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { refuse } from "../../../core/refusal.ts";
 import { refuseEndedIncident } from "./lifecycle.ts";

@@ -1,7 +1,8 @@
 // Creates an incident, names its channel, and detects whether two incidents are about the same thing.
 
 import { accountPrefix } from "../../../core/account.ts";
-import type { Incident, IncidentChannel, Service } from "../../../core/records/incident.ts";
+import type { Incident, IncidentChannel } from "../../../core/records/incident.ts";
+import type { Service } from "../../../core/records/incident-status.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import type { IncidentActionContext, IncidentStep } from "./step.ts";
 

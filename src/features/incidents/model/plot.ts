@@ -3,7 +3,7 @@ import type { Message } from "../../../core/messages/message.ts";
 import type { Picture } from "../../../core/messages/picture.ts";
 import type { FiredAlert } from "../../../core/records/alert.ts";
 import type { Incident } from "../../../core/records/incident.ts";
-import { serviceText } from "../../../core/records/incident.ts";
+import { serviceText } from "../../../core/records/incident-status.ts";
 import { plottedOf, queryToPlot } from "./alerts.ts";
 
 /** The arguments of `metrics`, the best first: what the diagnosis plotted, the alert's query, the service's errors. */

@@ -5,7 +5,7 @@ import type { Button, Message, Part, Text } from "../../../core/messages/message
 import { bold, message, time } from "../../../core/messages/message.ts";
 import { buttonRow, notice } from "../../../core/messages/notice.ts";
 import type { Incident, IncidentsConfig, TimelineEntry } from "../../../core/records/incident.ts";
-import { isOngoing, serviceText } from "../../../core/records/incident.ts";
+import { isOngoing, serviceText } from "../../../core/records/incident-status.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { firstOf } from "./alerts.ts";
 import { drillParts } from "./drill-messages.ts";

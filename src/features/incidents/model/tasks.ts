@@ -4,7 +4,8 @@
 import { noRequest } from "../../../core/ids.ts";
 import type { Job } from "../../../core/ports/stored-jobs.ts";
 import type { Incident, IncidentsConfig } from "../../../core/records/incident.ts";
-import { channelOf, isOngoing, serviceText } from "../../../core/records/incident.ts";
+import { channelOf } from "../../../core/records/incident.ts";
+import { isOngoing, serviceText } from "../../../core/records/incident-status.ts";
 import { measuredTarget } from "./diagnosed-targets.ts";
 import { escalationDue, reminderDue } from "./due.ts";
 import { metricCandidates } from "./impact/metric.ts";

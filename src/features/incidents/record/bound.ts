@@ -5,7 +5,7 @@ import { noRequest } from "../../../core/ids.ts";
 import type { Tx } from "../../../core/ports/store.ts";
 import type { Job } from "../../../core/ports/stored-jobs.ts";
 import type { Incident } from "../../../core/records/incident.ts";
-import { isOngoing } from "../../../core/records/incident.ts";
+import { isOngoing } from "../../../core/records/incident-status.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isOver } from "../../../core/records/request.ts";
 import { powersKey, survivorOf } from "../../../dispatch/decide/incident-guard.ts";

@@ -4,7 +4,7 @@ import type { Message } from "../../../core/messages/message.ts";
 import { message } from "../../../core/messages/message.ts";
 import { refOf } from "../../../core/person.ts";
 import type { ChecklistItem } from "../../../core/records/incident.ts";
-import { isOngoing } from "../../../core/records/incident.ts";
+import { isOngoing } from "../../../core/records/incident-status.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { oneLine } from "../../../core/text/one-line.ts";

@@ -10,7 +10,7 @@ import type { Tx } from "../../../core/ports/store.ts";
 import { formatRequester } from "../../../core/records/agent.ts";
 import type { AuditCode, AuditRecord } from "../../../core/records/audit.ts";
 import type { Incident, TimelineEntry } from "../../../core/records/incident.ts";
-import { serviceText } from "../../../core/records/incident.ts";
+import { serviceText } from "../../../core/records/incident-status.ts";
 import { changedObjects } from "../../../core/records/plan.ts";
 import { isUnmerged, type Request } from "../../../core/records/request.ts";
 import { redact } from "../../../core/secrets/secrets.ts";

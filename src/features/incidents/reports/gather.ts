@@ -2,8 +2,9 @@
 
 import { stateOf } from "../../../changes/render/request.ts";
 import { formatRequester } from "../../../core/records/agent.ts";
-import { type Incident, serviceText, type TimelineEntry } from "../../../core/records/incident.ts";
+import type { Incident, TimelineEntry } from "../../../core/records/incident.ts";
 import type { Plot } from "../../../core/records/incident-report.ts";
+import { serviceText } from "../../../core/records/incident-status.ts";
 import { changedObjects, changesOnlySettings, effectChanges } from "../../../core/records/plan.ts";
 import {
   activeBreakGlassUse,

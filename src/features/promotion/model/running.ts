@@ -16,7 +16,7 @@ import {
 import { runningPodsOf } from "../../../kubernetes/live/crashing-pods.ts";
 import { clusterOf, type Live } from "../../../kubernetes/live/live.ts";
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";
-import type { WorkloadWithRollouts } from "../../../kubernetes/live/workload-ref.ts";
+import type { WorkloadWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
 import { rolloutStatus } from "../../../kubernetes/rollout-status.ts";
 
 export interface RunningImages {

@@ -7,7 +7,7 @@ import { namespaceIn, type PromotionConfig } from "../../../core/records/promoti
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { rolloutResource } from "../../../kubernetes/argo-rollout.ts";
 import { isSameImage } from "../../../kubernetes/images.ts";
-import { readWithRollouts } from "../../../kubernetes/live/workload-ref.ts";
+import { readWithRollouts } from "../../../kubernetes/live/with-rollouts.ts";
 import { type RunningImages, readRunning } from "./running.ts";
 
 export interface SourceQuery {

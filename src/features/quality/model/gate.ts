@@ -2,8 +2,8 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { Tally, Validation } from "../../../core/records/quality.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
-import { formatKubectlAge } from "../../../core/time/duration.ts";
-import { readDuration } from "../../../core/verbs/params.ts";
+import { formatKubectlAge } from "../../../core/time/format-age.ts";
+import { readDuration } from "../../../core/verbs/read-args.ts";
 import { annotationOf, isQuarantined, maxAgeAnnotation, quoted } from "./dataset.ts";
 import type { Dataset, Validations } from "./port.ts";
 import { slackMs } from "./readers/read-log.ts";

@@ -13,7 +13,7 @@ import {
 } from "../../../core/messages/message.ts";
 import { phoneTable } from "../../../core/messages/phone-table.ts";
 import { qualityLabel, type Validation } from "../../../core/records/quality.ts";
-import { formatKubectlAge } from "../../../core/time/duration.ts";
+import { formatKubectlAge } from "../../../core/time/format-age.ts";
 import { annotationOf, quarantinedAnnotation, quoted, shortName } from "./dataset.ts";
 import type { DatasetStatus, FoundDatasets } from "./find.ts";
 import { formatValidationResult, hasPassed, percentOf } from "./gate.ts";

@@ -1,6 +1,7 @@
 // Asks, before a write, who would see it. Slack or a cluster may hang, and must not hold up the writes of other watches.
 import type { Store } from "../../../core/ports/store.ts";
-import { channelOf, type Incident, maxOngoingIncidents, ongoingStates } from "../../../core/records/incident.ts";
+import { channelOf, type Incident } from "../../../core/records/incident.ts";
+import { maxOngoingIncidents, ongoingStates } from "../../../core/records/incident-status.ts";
 import type { WatchScope } from "../../../core/records/watch.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import type { Deps } from "../../../dispatch/deps.ts";

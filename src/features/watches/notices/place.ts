@@ -1,5 +1,6 @@
 // Chooses where a notice is shown: in its incident, in its channel, or in the channel's digest.
-import { channelOf, type Incident, isOngoing } from "../../../core/records/incident.ts";
+import { channelOf, type Incident } from "../../../core/records/incident.ts";
+import { isOngoing } from "../../../core/records/incident-status.ts";
 import type { Notice, NoticePlace, WatchTopic } from "../../../core/records/watch.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
 import type { Audience } from "./audience.ts";

@@ -1,5 +1,6 @@
 // Decides what time, incidents and mutes make of a notice, without a new observation.
-import { channelOf, type Incident, isOngoing } from "../../../core/records/incident.ts";
+import { channelOf, type Incident } from "../../../core/records/incident.ts";
+import { isOngoing } from "../../../core/records/incident-status.ts";
 import type { Notice, WatchTopic } from "../../../core/records/watch.ts";
 import { dayMs, hourMs } from "../../../core/time/duration.ts";
 import { lastingMs } from "../topic.ts";

@@ -6,7 +6,7 @@ import { type Person, refOf } from "../../../core/person.ts";
 import type { Cluster } from "../../../core/ports/clusters.ts";
 import type { Watch, WatchScope } from "../../../core/records/watch.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
-import { formatSecondsToHours } from "../../../core/time/duration.ts";
+import { formatSecondsToHours } from "../../../core/time/format-age.ts";
 import { sentence } from "../../../core/verbs/command-text.ts";
 import { mayRead } from "../../../dispatch/decide/may-read.ts";
 import type { Deps } from "../../../dispatch/deps.ts";

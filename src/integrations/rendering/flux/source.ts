@@ -1,7 +1,9 @@
 // Finds what a Flux app refers to among the related objects: its source and its ConfigMaps.
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import type { RenderedApp } from "../../../core/ports/rendering.ts";
-import { type FluxName, fluxNameOf, formatFluxName, sourceOf } from "../../../kubernetes/gitops/flux-source.ts";
+import type { FluxName } from "../../../kubernetes/gitops/flux-names.ts";
+import { fluxNameOf, formatFluxName } from "../../../kubernetes/gitops/flux-names.ts";
+import { sourceOf } from "../../../kubernetes/gitops/flux-source.ts";
 import type { Files } from "../files.ts";
 import { cannot, type Refused, unsupported } from "../refused.ts";
 import { blockRender, treeOf, type Work } from "../work.ts";

@@ -1,8 +1,9 @@
 // Chooses the metric that shows an incident's trouble, and reads from its plot whether the trouble lasts.
 
 import type { Picture } from "../../../../core/messages/picture.ts";
-import { type Incident, serviceText } from "../../../../core/records/incident.ts";
+import type { Incident } from "../../../../core/records/incident.ts";
 import type { ImpactMetric } from "../../../../core/records/incident-impact.ts";
+import { serviceText } from "../../../../core/records/incident-status.ts";
 import { plottedOf, queryToPlot } from "../alerts.ts";
 import { isOfOwnAlert, measuredTarget } from "../diagnosed-targets.ts";
 

@@ -1,6 +1,7 @@
 // Drafts two sections of an incident report: the response, and the impact with its times.
 import type { TimelineEntry } from "../../../../core/records/incident.ts";
-import { incidentRoles, isOngoing } from "../../../../core/records/incident.ts";
+import { incidentRoles } from "../../../../core/records/incident.ts";
+import { isOngoing } from "../../../../core/records/incident-status.ts";
 import { pastText, presentText } from "../impact/text.ts";
 import { lengthText, zonedText } from "../message-parts.ts";
 import { diagnosisOf, entriesOf, lineMaker, type ReportFacts } from "./facts.ts";

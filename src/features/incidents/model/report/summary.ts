@@ -1,5 +1,5 @@
 // The three sentences that begin an incident report: what broke, why, and what fixed it. None claims more than is known.
-import { serviceText } from "../../../../core/records/incident.ts";
+import { serviceText } from "../../../../core/records/incident-status.ts";
 import { zonedText } from "../message-parts.ts";
 import { diagnosisOf, entriesOf, lineMaker, type ReportFacts } from "./facts.ts";
 import { changesIn, fixAmong, type ReportedChange } from "./fix.ts";

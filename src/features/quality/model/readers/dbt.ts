@@ -1,7 +1,7 @@
 // Parses dbt's run_results.json and sources.json into check results.
 // Source: schemas.getdbt.com.
 import { at, type Json, type JsonObject, listAt, textAt } from "../../../../core/json/json.ts";
-import { formatKubectlAge } from "../../../../core/time/duration.ts";
+import { formatKubectlAge } from "../../../../core/time/format-age.ts";
 import { type CheckResult, momentAt, type Report, rowsIn } from "./report.ts";
 
 /** Empty for any other object. */

@@ -12,7 +12,7 @@ import { isRefusal } from "../../../../core/refusal.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
 import { applyManager } from "../../../../kubernetes/field-managers.ts";
 import { claimsOf, helmReleaseOf } from "../../../../kubernetes/gitops/claimed-owners.ts";
-import { listsObject } from "../../../../kubernetes/gitops/deployed.ts";
+import { listsObject } from "../../../../kubernetes/gitops/inventory.ts";
 import { readScaler } from "../../../../kubernetes/live/scaler.ts";
 import {
   appKindOfManager,

@@ -3,7 +3,8 @@ import { at, type JsonObject, listAt, mapAt } from "../../../../core/json/json.t
 import { appResources } from "../../../../core/kube/gitops-app.ts";
 import type { Cluster } from "../../../../core/ports/clusters.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
-import { deployedBy, isRemote } from "../../../../kubernetes/gitops/deployed.ts";
+import { deployedBy } from "../../../../kubernetes/gitops/deployed.ts";
+import { isRemote } from "../../../../kubernetes/gitops/inventory.ts";
 import { listerOf } from "../../../../kubernetes/live/list.ts";
 import type { Change } from "../../topic.ts";
 import { syncOf } from "./app-syncs.ts";

@@ -1,10 +1,11 @@
 // Finds the workloads that got a new revision since their watch began. The change log says which ones to read.
 import { at, type JsonObject, mapAt, textAt } from "../../../../core/json/json.ts";
 import type { RecentChange, RecentChangeKind } from "../../../../core/ports/recent-changes.ts";
-import { imagesOf, numbersOf, type Revision, startsTheSame } from "../../../../kubernetes/history.ts";
+import { imagesOf, type Revision } from "../../../../kubernetes/history.ts";
 import type { Live } from "../../../../kubernetes/live/live.ts";
 import { listRevisions } from "../../../../kubernetes/live/revisions.ts";
 import { hasOwnPods, listReferringRollouts, refersTo } from "../../../../kubernetes/live/workload-ref.ts";
+import { numbersOf, startsTheSame } from "../../../../kubernetes/revisions/undo-target.ts";
 import { secondsAt, writesOf } from "../../../../kubernetes/writers.ts";
 import { type Look, mayUse, nameOf, readAs, unlessForbidden, watchedSince } from "./look.ts";
 import { progressing, revisionOf } from "./progress.ts";

@@ -1,0 +1,40 @@
+// Derives from a server's settings which clusters it covers, and by which label.
+
+import type { ClusterScope } from "./cluster-scope.ts";
+
+/** The label of kubernetes-mixin. Alerts are read by it even where no label is configured. */
+export const defaultLabel = "cluster";
+
+export interface ClusterSettings {
+  /** Absent or empty: any cluster. */
+  readonly clusters?: readonly string[];
+  readonly clusterLabel?: string;
+  readonly clusterAliases?: Readonly<Record<string, string>>;
+}
+
+export function scopeOf(settings: ClusterSettings, known: readonly string[]): ClusterScope {
+  const { clusters = [], clusterLabel, clusterAliases: aliases } = settings;
+  return {
+    clusters: clusters.length === 0 ? known : clusters,
+    known,
+    label: clusterLabel ?? (aliases === undefined ? null : defaultLabel),
+    aliases: aliases ?? {},
+  };
+}
+
+/** The webhook can't tell which Alertmanager calls it, so an alert may come from any of them. Its own `clusters` replace theirs. */
+export function webhookSenders(
+  own: ClusterSettings,
+  alertmanagers: readonly ClusterScope[],
+  known: readonly string[],
+): readonly ClusterScope[] {
+  const theirs = [...new Set(alertmanagers.flatMap(({ clusters }) => clusters))];
+  const scope = scopeOf({ ...own, clusters: own.clusters ?? theirs }, known);
+  const withDefaults = (one: ClusterScope): ClusterScope => ({
+    ...one,
+    clusters: scope.clusters,
+    label: one.label ?? scope.label,
+  });
+  const isRead = scope.label !== null || alertmanagers.length === 0;
+  return [...(isRead ? [scope] : []), ...alertmanagers.map(withDefaults)];
+}

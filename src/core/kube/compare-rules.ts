@@ -1,0 +1,72 @@
+// Reads and compares Kubernetes RBAC rules, and expands them to single rights.
+
+import { isJsonObject, type Json, type JsonObject, listAt } from "../json/json.ts";
+import type { Access } from "./access.ts";
+import type { RightsRule } from "./rights.ts";
+
+/** The rules of a role as the cluster serves it. */
+export function rulesOf(role: JsonObject): readonly RightsRule[] {
+  return listAt(role, "rules")
+    .filter((rule) => isJsonObject(rule))
+    .map((rule) => ({
+      apiGroups: texts(listAt(rule, "apiGroups")),
+      resources: texts(listAt(rule, "resources")),
+      verbs: texts(listAt(rule, "verbs")),
+      resourceNames: texts(listAt(rule, "resourceNames")),
+      nonResourceURLs: texts(listAt(rule, "nonResourceURLs")),
+    }));
+}
+
+/**
+ * Expands rules to one verb on one resource each, as a SubjectAccessReview takes them. A wildcard stays a wildcard,
+ * which only its holder passes. Non-resource URLs are left out.
+ */
+export function accessesOf(rules: readonly RightsRule[], namespace: string | null): readonly Access[] {
+  const seen = new Map<string, Access>();
+  for (const rule of rules)
+    for (const group of rule.apiGroups)
+      for (const word of rule.resources)
+        for (const verb of rule.verbs)
+          for (const name of rule.resourceNames.length === 0 ? [undefined] : rule.resourceNames) {
+            const access = accessOf({ verb, group, word, namespace, name });
+            seen.set(JSON.stringify(access), access);
+          }
+  return [...seen.values()];
+}
+
+function accessOf(of: {
+  readonly verb: string;
+  readonly group: string;
+  readonly word: string;
+  readonly namespace: string | null;
+  readonly name: string | undefined;
+}): Access {
+  const { verb, group, word, namespace, name } = of;
+  const [resource = "", subresource] = word.split("/");
+  return {
+    verb,
+    group,
+    resource,
+    ...(subresource === undefined ? {} : { subresource }),
+    namespace,
+    ...(name === undefined ? {} : { name }),
+  };
+}
+
+/** Whether two lists of rules are the same, in any order. */
+export function sameRules(a: readonly RightsRule[], b: readonly RightsRule[]): boolean {
+  return ordered(a) === ordered(b);
+}
+
+function ordered(rules: readonly RightsRule[]): string {
+  const lines = rules.map((rule) => JSON.stringify(Object.values(sortedRule(rule)).map((list) => [...list].sort())));
+  return lines.sort().join("\n");
+}
+
+function sortedRule({ apiGroups, resources, verbs, resourceNames, nonResourceURLs }: RightsRule): RightsRule {
+  return { apiGroups, resources, verbs, resourceNames, nonResourceURLs };
+}
+
+function texts(list: readonly Json[]): readonly string[] {
+  return list.filter((item): item is string => typeof item === "string");
+}

@@ -1,0 +1,29 @@
+// Reads the typed text of a verb's parameters as values.
+
+import type { Refusal } from "../refusal.ts";
+import { isRefusal, refuse } from "../refusal.ts";
+import { parseDuration } from "../time/duration.ts";
+import type { ArgsOf, Params } from "./params.ts";
+
+/** `90s 15m 1h30m 3d` in milliseconds; nothing else, so that no two people read it differently. */
+export function readDuration(text: string): number | Refusal {
+  return (
+    parseDuration(text) ?? refuse("bad-argument", `“${text}” is not a duration.`, "Write it like 90s, 15m, 2h or 3d.")
+  );
+}
+
+/** Reads every parameter of a verb; the first refusal wins. Targets are handed in, resolved. */
+export function readArgs<P extends Params>(
+  params: P,
+  typed: Readonly<Record<string, string>>,
+  targets: Readonly<Record<string, unknown>>,
+): ArgsOf<P> | Refusal {
+  const args: Record<string, unknown> = Object.create(null) as Record<string, unknown>;
+  for (const [name, param] of Object.entries(params)) {
+    const value =
+      param.place === "target" ? targets[name] : param.read(Object.hasOwn(typed, name) ? typed[name] : undefined);
+    if (isRefusal(value)) return value;
+    args[name] = value;
+  }
+  return args as ArgsOf<P>;
+}

@@ -1,0 +1,60 @@
+// Lists the freezes that are in force or will be, for people to read.
+
+import { freezeScheduleOf, hasTimeConditions } from "../../approvals/freezes/freeze-schedule.ts";
+import { upcomingWindows, zoneOf } from "../../approvals/freezes/freeze-times.ts";
+import { asFreeze } from "../../approvals/freezes/manual-freezes.ts";
+import type { Match } from "../../core/policy/match.ts";
+import type { Freeze } from "../../core/policy/policy.ts";
+import type { FreezeTimes } from "../../core/ports/freezes.ts";
+import { formatFreezeScope, formatFrozenScope } from "../../core/records/freezes.ts";
+import { selectsNoCluster } from "../../core/records/known-clusters.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { Deps } from "../deps.ts";
+import type { View } from "./read-freezes.ts";
+import { asTheyHold, snapshotOrRefusal } from "./read-freezes.ts";
+
+/** Lists current and upcoming freezes, from the policy and from people, soonest first. */
+export async function freezesKnown(
+  deps: View & Pick<Deps, "policy">,
+  now: number,
+): Promise<readonly FreezeTimes[] | Refusal> {
+  const seen = await snapshotOrRefusal(deps);
+  if (isRefusal(seen)) return seen;
+  const configured = deps.policy().freezes.map((freeze) => timesOfConfigured(freeze, now));
+  const persons = asTheyHold(seen).map((freeze): FreezeTimes => {
+    const { name, reason, by } = freeze;
+    const times = { name, reason, by, scope: formatFrozenScope(freeze), ...allTimesOf(asFreeze(freeze), now) };
+    const hasNoCluster = freeze.until > now && selectsNoCluster(freeze.scope, seen.clusters ?? []);
+    return hasNoCluster ? { ...times, inForce: false, begins: null, hasNoCluster } : times;
+  });
+  return [...configured, ...persons]
+    .filter((one) => one.inForce || one.begins !== null || one.hasNoCluster)
+    .sort(soonest);
+}
+
+function timesOfConfigured(freeze: Freeze, now: number): FreezeTimes {
+  const { name, reason, match } = freeze;
+  return { name, reason, by: null, scope: formatMatch(match), ...allTimesOf(freeze, now) };
+}
+
+function allTimesOf(freeze: Freeze, now: number) {
+  const { match, window } = freeze;
+  const windows = hasTimeConditions(match) ? [] : upcomingWindows(window, now);
+  return { ...freezeScheduleOf(freeze, now), zone: zoneOf(window) ?? match.if?.zone ?? "UTC", windows };
+}
+
+function formatMatch(match: Match): string {
+  const words = formatFreezeScope(match);
+  const more = [
+    ...(match.groups.length === 0 ? [] : [`asked by ${match.groups.join(", ")}`]),
+    ...(match.names.length === 0 ? [] : [`named ${match.names.join(", ")}`]),
+    ...Object.entries(match.labels).map(([label, value]) => `${label}=${value}`),
+    ...(match.risks.length === 0 ? [] : [`with ${match.risks.join(" or ")}`]),
+    ...(match.newRisks === undefined ? [] : [`with new ${match.newRisks.join(" or ")}`]),
+  ];
+  return [words, ...more].join("; ");
+}
+
+function soonest(a: FreezeTimes, b: FreezeTimes): number {
+  return (a.begins ?? 0) - (b.begins ?? 0) || (a.name < b.name ? -1 : 1);
+}

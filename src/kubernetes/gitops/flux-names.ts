@@ -1,0 +1,20 @@
+// Names Flux objects, and the annotations that ask Flux to reconcile them.
+
+import { type JsonObject, textAt } from "../../core/json/json.ts";
+
+export const requestedAtAnnotation = "reconcile.fluxcd.io/requestedAt";
+export const resetAtAnnotation = "reconcile.fluxcd.io/resetAt";
+
+export interface FluxName {
+  readonly kind: string;
+  readonly namespace: string | null;
+  readonly name: string;
+}
+
+export const formatFluxName = ({ kind, namespace, name }: FluxName): string => `${kind} ${namespace}/${name}`;
+
+export const fluxNameOf = (object: JsonObject): FluxName => ({
+  kind: textAt(object, "kind"),
+  namespace: textAt(object, "metadata", "namespace"),
+  name: textAt(object, "metadata", "name"),
+});

@@ -1,0 +1,44 @@
+// Reads which objects a GitOps app lists as deployed, and whether it deploys them to its own cluster.
+
+import { at, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import type { Deployed } from "../../core/kube/gitops-app.ts";
+import type { Locator } from "../../core/kube/kube.ts";
+import { isArgo } from "./app.ts";
+
+export const kindWord = (kind: string, group: string): string => `${kind.toLowerCase()}${group && `.${group}`}`;
+
+export function inventory(app: JsonObject): readonly Deployed[] {
+  const entries =
+    isArgo(app) || isSet(app)
+      ? listAt(app, "status", "resources").map((one) =>
+          ["namespace", "name", "group", "kind"].map((key) => textAt(one, key)),
+        )
+      : // Flux writes a colon in a name as two underscores. The core group is empty, which looks the same.
+        listAt(app, "status", "inventory", "entries").map((one) => {
+          const parts = textAt(one, "id").split("_");
+          return [parts[0], parts.slice(1, -2).join("_").replaceAll("__", ":"), ...parts.slice(-2)];
+        });
+  return entries.map(([namespace, name = "", group = "", kind = ""]) => ({
+    namespace: namespace || null,
+    kind: kindWord(kind, group),
+    name,
+  }));
+}
+
+export function isRemote(app: JsonObject): boolean {
+  if (!isArgo(app)) return at(app, "spec", "kubeConfig") !== undefined;
+  const { server, name } = mapAt(app, "spec", "destination");
+  return server !== "https://kubernetes.default.svc" && name !== "in-cluster";
+}
+
+export function listsObject(app: JsonObject, { kind, namespace, name }: Locator): boolean {
+  const wanted = kindWord(kind.kind, kind.group);
+  return (
+    !isRemote(app) &&
+    inventory(app).some((one) => one.kind === wanted && one.namespace === namespace && one.name === name)
+  );
+}
+
+export const isSet = (app: JsonObject): boolean => app.kind === "ApplicationSet";
+
+

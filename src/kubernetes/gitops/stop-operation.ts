@@ -1,0 +1,42 @@
+// Recognizes an Argo CD sync operation by its token, and stops it.
+
+import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { requestAnnotation } from "../../core/kube/kube.ts";
+import { isBlockedByWindow, terminating } from "./operation.ts";
+
+export const isRunning = (app: JsonObject): boolean =>
+  ["Running", "Terminating"].includes(textAt(app, "status", "operationState", "phase"));
+
+export const carriesToken = (operation: Json | undefined, token: string): boolean =>
+  listAt(operation, "info").some((one) => textAt(one, "name") === requestAnnotation && textAt(one, "value") === token);
+
+export type StopStep =
+  /** No operation with the token waits or runs. `phase` is how it ended, if Argo CD still tells. */
+  | { readonly kind: "over"; readonly phase: string }
+  | { readonly kind: "terminating" }
+  | { readonly kind: "withdraw" | "terminate"; readonly patch: JsonObject };
+
+/** The next step towards stopping the sync with this token; another's operation is never touched. null: whoever started it. */
+export function nextStopStep(app: JsonObject, token: string | null, now: number): StopStep {
+  const isMeant = (operation: Json | undefined) =>
+    token === null ? operation !== undefined : carriesToken(operation, token);
+  const state = mapAt(app, "status", "operationState");
+  const phase = isMeant(state.operation) ? textAt(state, "phase") : "";
+  const isWaiting = isMeant(app.operation);
+  if (phase !== "Running" && phase !== "Terminating")
+    return isWaiting ? { kind: "withdraw", patch: { operation: null } } : { kind: "over", phase };
+  // The controller ends no operation while a window blocks it, and none that was withdrawn just as it began.
+  const hasNothingToCleanUp =
+    isWaiting && isBlockedByWindow(state) && listAt(state, "syncResult", "resources").length === 0;
+  if (hasNothingToCleanUp || app.operation === undefined) {
+    const finishedAt = `${new Date(now).toISOString().slice(0, 19)}Z`;
+    const operationState = {
+      phase: "Failed",
+      message: `Operation ${token === null ? "terminated" : "withdrawn: its request has ended"}`,
+      finishedAt,
+    };
+    return { kind: "withdraw", patch: { operation: null, status: { operationState } } };
+  }
+  // As `argocd app terminate-op`: the controller deletes the hooks that run, and ends the operation.
+  return phase === "Running" ? { kind: "terminate", patch: terminating } : { kind: "terminating" };
+}
