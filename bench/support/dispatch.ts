@@ -20,6 +20,7 @@ import { noSystems } from "../../src/core/ports/systems.ts";
 import { systemClock } from "../../src/core/time/system-clock.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
 import { freezesInStore } from "../../src/dispatch/emergencies/freezes.ts";
+import { messages } from "../../src/dispatch/messages.ts";
 import { makeOnCall } from "../../src/identity/on-call/schedules.ts";
 import { openManifests } from "../../src/integrations/yaml/manifests.ts";
 import { openStore } from "../../src/store/open.ts";
@@ -114,6 +115,7 @@ export async function openBenchDispatch(
     settingChanged: async () => undefined,
     verbs,
     channels: { approvals: "C0APPROVE", audit: "C0AUDIT01" },
+    messages,
     linkTo: () => null,
     runner: "bench",
     nudge: () => undefined,

@@ -50,7 +50,8 @@ export class AcceptedClusters {
         await tx.settings.set(setting, withIdentity(all, name, { address }));
       }
       const by = "somebody on the bot's machine, without approval";
-      for (const [, cluster = "", uid = ""] of lines) await acceptCluster(tx, { cluster, uid, by }, auditChannel);
+      for (const [, cluster = "", uid = ""] of lines)
+        await acceptCluster(tx, { cluster, uid, by }, (event) => appendAudit(tx, event, auditChannel));
     });
     if (lines.length > 0) await rename(acceptFile(config), `${acceptFile(config)}.done`);
   }
@@ -94,7 +95,7 @@ export class AcceptedClusters {
       return null;
     }
     if (this.#isFirstAnswer(all, answered)) {
-      await acceptCluster(tx, { cluster, uid, by: "its first answer" }, null);
+      await acceptCluster(tx, { cluster, uid, by: "its first answer" }, (event) => tx.audit.append(event));
       return null;
     }
     const replaced = replacedBy(all, answered, this.#names);

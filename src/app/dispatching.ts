@@ -11,6 +11,7 @@ import { namingExpiredGroups } from "../dispatch/decide/expired-groups.ts";
 import { withDelegations } from "../dispatch/decide/with-delegations.ts";
 import { freezesInStore } from "../dispatch/emergencies/freezes.ts";
 import { firstOf } from "../dispatch/hooks.ts";
+import { messages } from "../dispatch/messages.ts";
 import { followRenames, previewClusterChanges } from "../dispatch/renames/follow.ts";
 import { delegationThings, effectThings, freezeThings, haltThings } from "../dispatch/request/temporary.ts";
 import { peopleWithOnCall } from "../identity/on-call/on-call-people.ts";
@@ -100,6 +101,7 @@ export async function openDispatch(
         () => effectThings(systems.all),
       ],
       linkTo: (place) => permalink(workspace.reached.home, place),
+      messages,
       ...(identity.offerStepUp === null ? {} : { offerStepUp: identity.offerStepUp }),
       channelId: (name) => workspace.people.channelId(name),
       incidentChannels: slackIncidentChannels(workspace.reached),

@@ -1,7 +1,7 @@
 // Bot accounts: the identities that run unattended commands. On their own they can only read.
 import type { AccountConfig } from "./config/config.ts";
 import { asHumanId } from "./ids.ts";
-import { isApprovedGroup } from "./kube/role.ts";
+import { isApprovedGroup } from "./kube/approved-group.ts";
 import type { Person } from "./person.ts";
 import { type Refusal, refuse } from "./refusal.ts";
 

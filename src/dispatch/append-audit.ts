@@ -1,33 +1,11 @@
-// Appends an audit record and queues its line for the audit channel, in one transaction.
+// Records an audit event with its usual line, for code that has only the audit channel's id.
 
 import type { Tx } from "../core/ports/store.ts";
-import type { AuditCode, AuditEvent, AuditRecord } from "../core/records/audit.ts";
-import { redactJson } from "../core/secrets/secrets.ts";
+import type { AuditEvent, AuditRecord } from "../core/records/audit.ts";
+import { recordAudit } from "./record-audit.ts";
 import { auditLine } from "./render/audit-line.ts";
 
-/** The steps of a request that goes well. Its start, its end, break-glass and whatever else happens are not among them. */
-const routineCodes: ReadonlySet<AuditCode> = new Set([
-  ...(["request.posted", "approvers.asked", "look.started", "look.ended", "vote.cast", "request.approved"] as const),
-  ...(["execution.claimed", "write.intended", "write.done", "execution.verified", "run.step"] as const),
-]);
-
-/**
- * The record is authoritative and the post is a copy. Secrets are redacted from both. The lines of one request form a
- * thread under the first.
- */
-export async function appendAudit(tx: Tx, event: AuditEvent, auditChannel: string): Promise<AuditRecord> {
-  const record = await tx.audit.append({ ...event, details: redactJson(event.details) });
-  const root = event.request === null ? null : `audit:${event.request}`;
-  const opens = event.code === "request.created";
-  await tx.outbox.put({
-    // A restored store uses numbers again. Without the hash, the post of a lost entry would count as this one's.
-    key: opens && root !== null ? root : `audit:#${record.seq}:${record.hash.slice(-12)}`,
-    living: false,
-    to: { channelId: auditChannel, thread: root === null || opens ? null : { key: root } },
-    message: auditLine(record),
-    request: event.request,
-    lane: "audit",
-    routine: root !== null && event.outcome === "ok" && routineCodes.has(event.code),
-  });
-  return record;
+/** It imports the sentence of every event, so the executor calls `recordAudit` instead. */
+export function appendAudit(tx: Tx, event: AuditEvent, auditChannel: string): Promise<AuditRecord> {
+  return recordAudit({ channels: { audit: auditChannel }, messages: { auditLine } }, tx, event);
 }

@@ -1,14 +1,16 @@
 // The dependencies that dispatch needs, supplied at start-up.
 
+import type { Effect } from "../approvals/lifecycle/events.ts";
 import type { Config } from "../core/config/config.ts";
 import type { RandomBytes } from "../core/ids.ts";
+import type { Json } from "../core/json/json.ts";
 import type { ClusterNames } from "../core/kube/access.ts";
 import type { Message } from "../core/messages/message.ts";
 import type { Person } from "../core/person.ts";
 import type { Policy, StepUp } from "../core/policy/policy.ts";
 import type { AccessTargets } from "../core/ports/access-targets.ts";
 import type { Clock } from "../core/ports/clock.ts";
-import type { Clusters } from "../core/ports/clusters.ts";
+import type { Clusters, Progress } from "../core/ports/clusters.ts";
 import type { Effects } from "../core/ports/effects.ts";
 import type { FreezesNow } from "../core/ports/freezes.ts";
 import type { Health } from "../core/ports/health.ts";
@@ -27,6 +29,8 @@ import type { Store } from "../core/ports/store.ts";
 import type { VoteInput } from "../core/ports/surface.ts";
 import type { Systems } from "../core/ports/systems.ts";
 import type { TemporaryThing } from "../core/records/access.ts";
+import type { AuditRecord } from "../core/records/audit.ts";
+import type { OutboxMessage } from "../core/records/outbox.ts";
 import type { PlannedSetting } from "../core/records/plan.ts";
 import type { Request } from "../core/records/request.ts";
 import type { Refusal } from "../core/refusal.ts";
@@ -88,6 +92,7 @@ export interface Deps {
   /** Resolves a configured channel's name or id to its id. Refuses if the bot can't see the channel. */
   readonly channelId: (nameOrId: string) => Promise<string | Refusal>;
   readonly linkTo: LinkTo;
+  readonly messages: Messages;
   /** The name of this process. It changes with every start. */
   readonly runner: string;
   /** Returns why changes are blocked (broken audit log, wrong clock), or null. */
@@ -102,6 +107,18 @@ export interface Deps {
   readonly spans?: Spans;
   /** Absent where no sign-in is configured. Then nobody can approve what needs a fresh sign-in. */
   readonly offerStepUp?: StepUpOffer;
+}
+
+/** Words what people are told about a request. None of it decides whether a write happens, so the executor does not import it. */
+export interface Messages {
+  auditLine(record: AuditRecord): Message;
+  /** Returns the messages for one effect of a transition. */
+  messagesOf(deps: Deps, request: Request, step: { effect: Effect; halted: Json | null }): readonly OutboxMessage[];
+  cardOf(deps: Deps, request: Request, state: { halted: Json | null }): OutboxMessage;
+  replacedCardOf(request: Request, changed: readonly string[]): OutboxMessage;
+  troubleNotice(deps: Deps, request: Request): OutboxMessage;
+  /** Queues the card with its possible approvers or its progress, in a transaction of its own. */
+  refreshCard(deps: Deps, request: Request, progress: Progress | null): Promise<void>;
 }
 
 /** A vote that is valid except that it needs a fresh sign-in. */

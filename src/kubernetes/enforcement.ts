@@ -1,9 +1,9 @@
 // Generates the admission policy and webhook with which a cluster refuses changes that bypass the bot.
 
 import type { JsonObject } from "../core/json/json.ts";
+import { approvedPrefixOf } from "../core/kube/approved-group.ts";
 import { grantLabelOf, type Installation, objectNameOf } from "../core/kube/installation.ts";
 import { requestAnnotation } from "../core/kube/kube.ts";
-import { approvedPrefixOf } from "../core/kube/role.ts";
 import type { ListedKind } from "./rbac.ts";
 
 export interface Enforcement {

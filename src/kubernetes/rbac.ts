@@ -1,9 +1,9 @@
 // Generates the RBAC objects that a cluster needs: the bot's own rights, and those that an approval gives.
 
 import type { JsonObject } from "../core/json/json.ts";
+import { approvedGroup } from "../core/kube/approved-group.ts";
 import { appKinds, gitRepositories } from "../core/kube/gitops-app.ts";
 import { type Installation, objectNameOf } from "../core/kube/installation.ts";
-import { approvedGroup } from "../core/kube/role.ts";
 import type { AccessRule } from "../core/verbs/action.ts";
 import {
   clusterRole,

@@ -1,4 +1,5 @@
 // Tests which first answer binds a cluster's name, and what replicas that share a store learn of each other.
+
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,6 +8,7 @@ import { type TestContext, test } from "node:test";
 import { AcceptedClusters } from "../../src/app/cluster-identities.ts";
 import type { ClusterConfig } from "../../src/core/config/config.ts";
 import type { Store } from "../../src/core/ports/store.ts";
+import { appendAudit } from "../../src/dispatch/append-audit.ts";
 import { acceptCluster } from "../../src/dispatch/execute/accept-cluster.ts";
 import { withStore } from "../support/test-env.ts";
 
@@ -48,7 +50,9 @@ test("Guarantee (policy): All replicas offer the cluster that one of them saw, a
     assert.deepEqual(await one.accepted.replaced(), [
       { cluster: "live", accepted: "u1", answered: "u2", knownAs: null },
     ]);
-    await store.transact((tx) => acceptCluster(tx, { cluster: "live", uid: "u2", by: "a request" }, "C1"));
+    await store.transact((tx) =>
+      acceptCluster(tx, { cluster: "live", uid: "u2", by: "a request" }, (event) => appendAudit(tx, event, "C1")),
+    );
     assert.equal(await two.answer("live", "u2"), "ok");
     await one.accepted.refresh();
     assert.match(await one.answer("live", "u1"), /Another cluster/);

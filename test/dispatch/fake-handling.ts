@@ -7,6 +7,7 @@ import type { CommandInput, Origin } from "../../src/core/ports/surface.ts";
 import { noSystems } from "../../src/core/ports/systems.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import type { CommandDeps, ResolvedCommand } from "../../src/dispatch/handling.ts";
+import { messages } from "../../src/dispatch/messages.ts";
 import { invoke } from "../../src/dispatch/parse/invoke.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
 import type { Parsed } from "../../src/dispatch/parse/parsed.ts";
@@ -45,6 +46,7 @@ export function fakeHandling(rules = [makeRule("all", {}, { kind: "allow" })]): 
     random: (length: number) => new Uint8Array(length),
     config: { channels: { defaults: [] }, clusters: [], identity: null },
     channels: { audit: "C2" },
+    messages,
     store: {
       requests: { list: async () => [] },
       incidents: { inChannel: async () => null, ofPrivate: async () => new Map() },

@@ -1,4 +1,5 @@
 // Tests incident follow-ups on a real store with fake trackers. The test runs the jobs and moves the clock.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { features } from "../../src/app/features.ts";
@@ -13,6 +14,7 @@ import type { Incident } from "../../src/core/records/incident.ts";
 import type { CommandContext } from "../../src/core/verbs/context.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
 import type { CommandDeps } from "../../src/dispatch/handling.ts";
+import { messages } from "../../src/dispatch/messages.ts";
 import { followUpsPort } from "../../src/features/incidents/follow-ups/port.ts";
 import { incidentJob } from "../../src/features/incidents/jobs.ts";
 import { dueText, readDue } from "../../src/features/incidents/model/follow-ups/dates.ts";
@@ -59,6 +61,7 @@ async function bed(t: TestContext, kind: TrackerSettings["kind"] | null, more: P
     store: { incidents: store.incidents, transact },
     clock: { now: () => now },
     channels: { audit: "C0" },
+    messages,
     people: { person: async () => ana.person },
     inForce: () => ({ incidents: config }),
     systems: { tracker: () => server },

@@ -1,4 +1,5 @@
 // Tests a runner that loses its claim: it leaves the winner's locks in place and stops its watch.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { features } from "../../src/app/features.ts";
@@ -6,6 +7,7 @@ import type { Deps } from "../../src/dispatch/deps.ts";
 import { freeUnlessClaimed } from "../../src/dispatch/execute/execute.ts";
 import { startVerification } from "../../src/dispatch/execute/verify.ts";
 import type { ExecutionContext, Watchers } from "../../src/dispatch/handling.ts";
+import { messages } from "../../src/dispatch/messages.ts";
 import { lockKeys } from "../../src/dispatch/plan/lock-keys.ts";
 import { transition } from "../../src/dispatch/request/transition.ts";
 import { approved, executing, held, verifying } from "../approvals/fixtures.ts";
@@ -49,6 +51,7 @@ test("a watch ends at its next heartbeat when another replica superseded its req
     clock,
     log: silent,
     channels,
+    messages,
     nudge: () => undefined,
     verbs: new Map(),
     features,

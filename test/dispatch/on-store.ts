@@ -1,4 +1,5 @@
 // Builds dispatch's dependencies and requests on one store that the tests of a file share.
+
 import assert from "node:assert/strict";
 import { after } from "node:test";
 import type { RequestId } from "../../src/core/ids.ts";
@@ -6,6 +7,7 @@ import type { Store } from "../../src/core/ports/store.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import { refuse } from "../../src/core/refusal.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
+import { messages } from "../../src/dispatch/messages.ts";
 import { everyone } from "../approvals/fixtures.ts";
 import { makePolicy, makeRule, start } from "../approvals/make.ts";
 import { manualClock, random, requestId, silent, temporaryStore } from "../store/samples.ts";
@@ -48,6 +50,7 @@ export function depsOn(store: Store, more: Partial<Deps> = {}): Deps {
     clusters: { all: () => [], get: () => null },
     effects: { get: () => null },
     channels: { approvals: "C2", audit: "C3" },
+    messages,
     policy: () => policy,
     freezesNow: async () => ({ freezes: [], asOf: clock.now() }),
     checkChangesAllowed: () => null,

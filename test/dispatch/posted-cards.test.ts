@@ -1,4 +1,5 @@
 // Tests that cards posted but not recorded before a kill are found among thousands, in pages and without blocking.
+
 import assert from "node:assert/strict";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
@@ -11,7 +12,8 @@ import { features } from "../../src/app/features.ts";
 import type { Store } from "../../src/core/ports/store.ts";
 import type { Request } from "../../src/core/records/request.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
-import { cardKey } from "../../src/dispatch/request/messages.ts";
+import { messages } from "../../src/dispatch/messages.ts";
+import { cardKey } from "../../src/dispatch/request/card-key.ts";
 import { adoptPosted } from "../../src/dispatch/request/posted-cards.ts";
 import { everyone, pending } from "../approvals/fixtures.ts";
 import { opened } from "../approvals/make.ts";
@@ -75,6 +77,7 @@ function depsOn(store: Store, more: Partial<Deps> = {}): Deps {
   return {
     ...known,
     channels: { approvals: "C2", audit: "C3" },
+    messages,
     nudge: () => undefined,
     features,
     ...more,

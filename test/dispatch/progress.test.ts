@@ -1,10 +1,12 @@
 // Tests the rollout progress shown on a request's card.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { verbs } from "../../src/commands/index.ts";
 import type { People } from "../../src/core/ports/people.ts";
 import { refuse } from "../../src/core/refusal.ts";
 import { progressReporter } from "../../src/dispatch/execute/verify.ts";
+import { messages } from "../../src/dispatch/messages.ts";
 import { refreshCard } from "../../src/dispatch/request/refresh-card.ts";
 import { makeOnCall } from "../../src/identity/on-call/schedules.ts";
 import { makePolicy } from "../approvals/make.ts";
@@ -16,7 +18,7 @@ const people: People = { person: no, members: no, channel: no };
 const clock = manualClock();
 const policy = () => makePolicy([]);
 const onCall = makeOnCall([], { clock, log: silent });
-const others = { config: { command: "/ops" }, people, verbs, clock, policy, onCall };
+const others = { messages, config: { command: "/ops" }, people, verbs, clock, policy, onCall };
 const progress = { done: 3, total: 4, says: "one is not ready" };
 
 test("progress that is told while a heartbeat is written is not lost", async (t) => {

@@ -1,4 +1,5 @@
 // Tests the entry point for votes, with and without step-up, and that nothing is executed early.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { features } from "../../src/app/features.ts";
@@ -12,6 +13,7 @@ import { refuse } from "../../src/core/refusal.ts";
 import type { Deps, PendingStepUp } from "../../src/dispatch/deps.ts";
 import { execute } from "../../src/dispatch/execute/execute.ts";
 import type { ExecutionDeps } from "../../src/dispatch/handling.ts";
+import { messages } from "../../src/dispatch/messages.ts";
 import { vote, withdraw } from "../../src/dispatch/vote/vote.ts";
 import { voteToken } from "../../src/dispatch/vote/vote-token.ts";
 import { everyone, pending } from "../approvals/fixtures.ts";
@@ -30,7 +32,7 @@ async function stored(t: TestContext, request: Request, more: Partial<Deps> = {}
   const channels = { approvals: "C2", audit: "C3" };
   const nudge = () => undefined;
   const known = { store, clock, people, channels, nudge, random, log: silent, verbs: new Map(), runner: "r1" };
-  return { ...known, checkChangesAllowed: () => null, features, ...more } as unknown as Deps;
+  return { ...known, checkChangesAllowed: () => null, features, messages, ...more } as unknown as Deps;
 }
 
 function inputFor(request: Request, choice: "approve" | "deny" = "approve"): VoteInput {

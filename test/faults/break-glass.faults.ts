@@ -1,4 +1,5 @@
 // Tests that break-glass is refused, with no partial notifications, while the audit log is unwritable or locked.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { makeDispatch } from "../../src/app/dispatch.ts";
@@ -8,6 +9,7 @@ import { noSpans } from "../../src/core/ports/spans.ts";
 import type { Origin } from "../../src/core/ports/surface.ts";
 import { refuse } from "../../src/core/refusal.ts";
 import type { Deps } from "../../src/dispatch/deps.ts";
+import { messages } from "../../src/dispatch/messages.ts";
 import { makePerson } from "../approvals/make.ts";
 import { clustersOf } from "../dispatch/clusters.ts";
 import { silent } from "../store/samples.ts";
@@ -63,6 +65,7 @@ test("while the log is sealed break-glass is refused with that reason", async ()
     }),
     log: silent,
     channels: { approvals: "C1", audit: "C2" },
+    messages,
     store: {
       requests: { list: async () => [], get: async () => assert.fail("nothing is looked at") },
       incidents: { ofPrivate: async () => new Map(), inChannel: async () => null },

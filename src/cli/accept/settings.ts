@@ -17,6 +17,7 @@ import {
 import { normalizeApprovedParts } from "../../config/approved-sections.ts";
 import { replacedBy } from "../../core/policy/replaced-cluster.ts";
 import { identitiesIn, type ReplacedCluster } from "../../core/records/cluster-identity.ts";
+import { appendAudit } from "../../dispatch/append-audit.ts";
 import { acceptCluster } from "../../dispatch/execute/accept-cluster.ts";
 import { readStoredSetting } from "../doctor/accepted.ts";
 import { type AcceptContext, type Answer, notWaiting, take } from "./take.ts";
@@ -83,7 +84,11 @@ export async function acceptClusterUid(context: AcceptContext, cluster: string, 
     later,
     async apply({ store }) {
       const channel = await storedAuditChannel(store, config);
-      await store.transact((tx) => acceptCluster(tx, { cluster, uid, by: `${byAdmin}, without approval` }, channel));
+      await store.transact((tx) =>
+        acceptCluster(tx, { cluster, uid, by: `${byAdmin}, without approval` }, (event) =>
+          channel === null ? tx.audit.append(event) : appendAudit(tx, event, channel),
+        ),
+      );
       await rename(file, `${file}.done`);
     },
   });

@@ -1,7 +1,7 @@
 // Checks that the bot can impersonate the configured people and groups in each cluster, and nobody else.
 
 import type { Access } from "../../core/kube/access.ts";
-import { approvedGroup, approvedPrefixOf } from "../../core/kube/role.ts";
+import { approvedGroup, approvedPrefixOf } from "../../core/kube/approved-group.ts";
 import { isBuiltInGroup } from "../../core/policy/built-in-groups.ts";
 import type { AccessRule } from "../../core/verbs/action.ts";
 import type { InspectedCluster } from "../../integrations/kubernetes/inspect.ts";

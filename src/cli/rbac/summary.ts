@@ -1,7 +1,7 @@
 // Writes the comment lines at the top of an RBAC manifest, by which an admin can judge it.
 
 import type { ClusterConfig, Config } from "../../core/config/config.ts";
-import { approvedGroup } from "../../core/kube/role.ts";
+import { approvedGroup } from "../../core/kube/approved-group.ts";
 import { counted } from "../../core/text/plural.ts";
 import { catalogueRules, merged, writeRules } from "../../kubernetes/rbac.ts";
 import type { Rule } from "../../kubernetes/rbac-objects.ts";

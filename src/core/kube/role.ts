@@ -1,16 +1,6 @@
-// Names the cluster group that an approved request adds to a person. Write bindings name only these groups.
-import { type Installation, objectNameOf } from "./installation.ts";
-
-export const approvedPrefixOf = (installation: Installation): string => objectNameOf(installation, "approved:");
-
-/** Of any bot. Nobody's IdP may name such a group: only an approval gives it. */
-export const isApprovedGroup = (name: string): boolean => /^countersign(\.[a-z0-9-]+)?:approved:/.test(name);
+// Names the role under which a verb writes.
 
 /** The verb in kebab-case: `set image` → `set-image`. */
 export function roleOf(verb: string): string {
   return verb.replaceAll(" ", "-");
-}
-
-export function approvedGroup(role: string, installation: Installation): string {
-  return `${approvedPrefixOf(installation)}${role}`;
 }

@@ -4,7 +4,8 @@ import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { troubleMessage } from "../render/after-change.ts";
-import { cardKey, undoCommandOf } from "../request/messages.ts";
+import { cardKey } from "../request/card-key.ts";
+import { undoCommandOf } from "../request/messages.ts";
 
 /** An edit notifies nobody. The requester may not be in the card's channel, so they are told where they asked. */
 export function troubleNotice(deps: Deps, request: Request): OutboxMessage {

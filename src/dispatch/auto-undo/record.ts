@@ -8,11 +8,10 @@ import type { AutoUndo } from "../../core/records/auto-undo.ts";
 import { changedObjects } from "../../core/records/plan.ts";
 import { approvingUsers, isOver, type Request } from "../../core/records/request.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
-import { troubleNotice } from "../after-change/notice.ts";
-import { appendAudit } from "../append-audit.ts";
 import { requestEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
-import { cardKey, cardOf } from "../request/messages.ts";
+import { recordAudit } from "../record-audit.ts";
+import { cardKey } from "../request/card-key.ts";
 
 type Later = Exclude<AutoUndo, { state: "armed" }>;
 
@@ -43,11 +42,11 @@ export async function recordAutoUndo(
   const details = { object: changedObjects(next.plan.changes).map(fullName).join(), says, isDrill: false };
   const outcome = notifies && (state === "held" || state === "not-undone") ? "failed" : "ok";
   const event = requestEvent(auditCodes[state], next, { actor: by ?? null, outcome, details });
-  await appendAudit(tx, event, deps.channels.audit);
-  await tx.outbox.put(cardOf(deps, next, { halted: null }));
+  await recordAudit(deps, tx, event);
+  await tx.outbox.put(deps.messages.cardOf(deps, next, { halted: null }));
   if (change.autoUndo?.state === "armed" && state === "not-undone" && isKnownWorse(next)) {
     const isTold = notifies ? next.askedIn.channelId === next.card.channelId : change.autoUndo.isDelayed === true;
-    if (!isTold) await tx.outbox.put(troubleNotice(deps, next));
+    if (!isTold) await tx.outbox.put(deps.messages.troubleNotice(deps, next));
   }
   if (!notifies) return next;
   const people = [...new Set([next.requester.userId, ...approvingUsers(next)])].flatMap((one) => [person(one), " "]);
@@ -79,7 +78,7 @@ export async function recordDelay(deps: Deps, { id }: Request): Promise<void> {
     };
     if (!(await tx.requests.replace(next, change.revision)))
       throw new Error(`request ${id} changed within its own transaction`);
-    if (isKnownWorse(next)) await tx.outbox.put(troubleNotice(deps, next));
+    if (isKnownWorse(next)) await tx.outbox.put(deps.messages.troubleNotice(deps, next));
   });
   deps.nudge();
 }

@@ -1,52 +1,17 @@
-// Looks up the current eligibility of a request's voters, and of everybody who could approve it.
+// Looks up everybody who could approve a request, and what approvals it still lacks.
 
-import type { Eligibility as RequestStatus } from "../../approvals/lifecycle/events.ts";
 import { unreadable } from "../../approvals/lifecycle/unreadable.ts";
 import { type Candidate, waitingFor } from "../../approvals/quorum/eligible.ts";
 import { isOwn } from "../../approvals/quorum/own-request.ts";
 import { canHelp, groupsOf, openPart, type Voter } from "../../approvals/quorum/quorum.ts";
 import { bestSlotsOn, eligibilityOf } from "../../approvals/quorum/voting-rights.ts";
 import type { GroupName, HumanId } from "../../core/ids.ts";
-import { isHuman, type Person, type PersonRef, refOf } from "../../core/person.ts";
+import { type Person, type PersonRef, refOf } from "../../core/person.ts";
 import type { Requirement } from "../../core/policy/policy.ts";
 import type { People } from "../../core/ports/people.ts";
 import type { ApprovalStatus, InvolvedPeople } from "../../core/ports/requests.ts";
 import { activeVotes, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
-
-export interface VoterLookup {
-  readonly eligibilities: ReadonlyMap<HumanId, RequestStatus>;
-  /** Everybody who was looked up, found or not. */
-  readonly userIds: ReadonlySet<string>;
-  /** Set if somebody's identity could not be looked up. Whatever depends on them must wait. */
-  readonly unknown: Refusal | null;
-}
-
-/** Looks up everybody with a standing vote, and `alsoUserId`. Former members are left out, so they do not count. */
-export async function lookUpVoters(people: People, request: Request, alsoUserId?: string): Promise<VoterLookup> {
-  const userIds = new Set(votersOf(request));
-  if (alsoUserId !== undefined) userIds.add(alsoUserId);
-  const eligibilities = new Map<HumanId, RequestStatus>();
-  let unknown: Refusal | null = null;
-  for (const userId of userIds) {
-    const person = await people.person(userId);
-    if (!isRefusal(person)) for (const id of idsIn(request, person)) eligibilities.set(id, eligibilityOf(person));
-    else if (person.code === "identity-unknown") unknown = person;
-  }
-  return { eligibilities, userIds, unknown };
-}
-
-/** Linking an account after voting changes a person's id. The vote stays theirs and counts once. */
-function idsIn(request: Request, person: Person): ReadonlySet<HumanId> {
-  const own = activeVotes(request).filter(
-    ({ voter, human }) => voter.userId === person.account.userId && isHuman(person, human),
-  );
-  return new Set([person.human, ...own.map(({ human }) => human)]);
-}
-
-export function votersOf(request: Request): readonly string[] {
-  return activeVotes(request).map((vote) => vote.voter.userId);
-}
 
 /** Everybody in the groups that a requirement names. */
 export async function candidatesFor(people: People, requirement: Requirement): Promise<readonly Candidate[] | Refusal> {

@@ -2,7 +2,7 @@
 import { groupsOf } from "../../approvals/quorum/quorum.ts";
 import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
-import { votersOf } from "./eligibility.ts";
+import { votersOf } from "./voters.ts";
 
 /** Covers the requester, the beneficiary, the voters, the user of break-glass, and the groups that entitle them. */
 export function refreshIdentities({ people, policy }: Pick<Deps, "people" | "policy">, request: Request): void {

@@ -13,7 +13,7 @@ import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import { alarmMessage, dueMessage, reviewedMessage } from "../render/break-glass.ts";
-import { cardKey } from "../request/messages.ts";
+import { cardKey } from "../request/card-key.ts";
 import type { BreakGlassRecipients } from "./break-glass-recipients.ts";
 
 /** Runs in the transaction of the use. The jobs only remind; the review holds the deadline. */

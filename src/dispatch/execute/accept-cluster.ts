@@ -1,8 +1,9 @@
 // Binds a cluster's name to the cluster with a uid, together with the audit record of that.
+
 import type { RequestId } from "../../core/ids.ts";
 import type { Tx } from "../../core/ports/store.ts";
+import type { AuditEvent } from "../../core/records/audit.ts";
 import { identitiesIn, withIdentity } from "../../core/records/cluster-identity.ts";
-import { appendAudit } from "../append-audit.ts";
 import { plainEvent } from "../audit-events.ts";
 
 export interface ClusterAcceptance {
@@ -12,12 +13,16 @@ export interface ClusterAcceptance {
   readonly request?: RequestId;
 }
 
-/** With a null channel, only the audit log gets the record. */
-export async function acceptCluster(tx: Tx, acceptance: ClusterAcceptance, auditChannel: string | null): Promise<void> {
+/** `record` appends the event in the same transaction. */
+export async function acceptCluster(
+  tx: Tx,
+  acceptance: ClusterAcceptance,
+  record: (event: AuditEvent) => Promise<unknown>,
+): Promise<void> {
   const { cluster, uid, by, request = null } = acceptance;
   const all = identitiesIn(await tx.settings.get("cluster-identities"));
   const details = { cluster, uid, before: all.get(cluster)?.uid || null, by };
   const event = { ...plainEvent("cluster.accepted", { actor: null, details }), request };
-  await (auditChannel === null ? tx.audit.append(event) : appendAudit(tx, event, auditChannel));
+  await record(event);
   await tx.settings.set("cluster-identities", withIdentity(all, cluster, { uid, other: "" }));
 }

@@ -9,7 +9,6 @@ import { changedObjects, changesOnlySettings, markedAsInDrill, withTypedAs } fro
 import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { signInAgainHint } from "../../core/sign-in-again.ts";
-import { appendAudit } from "../append-audit.ts";
 import { requestEvent } from "../audit-events.ts";
 import { decideAgain } from "../decide/decide-again.ts";
 import { denied } from "../decide/denied.ts";
@@ -24,6 +23,7 @@ import { checkStart } from "../hooks.ts";
 import { versionMismatch } from "../known-version.ts";
 import { planChanges, planDrift } from "../plan/drift.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
+import { recordAudit } from "../record-audit.ts";
 import { haltNow } from "../request/on-hold.ts";
 import { transition } from "../request/transition.ts";
 import { syncOf } from "../syncs/started.ts";
@@ -216,14 +216,14 @@ async function giveUp(deps: Deps, request: Request, refusal: Refusal): Promise<J
     return { kind: "later", at: request.plan.notBefore ?? deps.clock.now() + retryDelayMs };
   if (refusal.code === "execution-started" || refusal.code === "request-over") return { kind: "done" };
   await deps.store.transact((tx) =>
-    appendAudit(
+    recordAudit(
+      deps,
       tx,
       requestEvent("execution.refused", request, {
         actor: null,
         outcome: "refused",
         details: { refusal: refusal.code, says: refusal.message },
       }),
-      deps.channels.audit,
     ),
   );
   await transition(deps, request.id, {

@@ -16,8 +16,8 @@ import { preparePlan } from "../plan/prepare.ts";
 import { questionAbout } from "../plan/question.ts";
 import { reasonOutside } from "../privacy/messages.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
+import { cardKey } from "../request/card-key.ts";
 import { createRequest } from "../request/create.ts";
-import { cardKey } from "../request/messages.ts";
 
 /** An API server serves the kinds of a new definition some seconds after it has established it. */
 const servedWithinMs = 60_000;

@@ -3,7 +3,7 @@
 import { changeView } from "../../changes/view.ts";
 import { type ClusterScope, labelValues } from "../../core/config/cluster-scope.ts";
 import type { ExecutedChange } from "../../core/ports/change-marks.ts";
-import type { Job, Tx } from "../../core/ports/store.ts";
+import type { Job } from "../../core/ports/store.ts";
 import type { MarkServer } from "../../core/ports/systems.ts";
 import { formatRequester } from "../../core/records/agent.ts";
 import { activeBreakGlassUse, activeVotes, type Request } from "../../core/records/request.ts";
@@ -19,12 +19,6 @@ const maxRetryMs = dayMs;
 const withinMs = 5_000;
 
 type Marking = Pick<Deps, "store" | "clock" | "log" | "systems" | "effects">;
-
-/** In the transaction that records the end: nothing is marked that is not recorded, and nothing waits for it. */
-export async function scheduleMark(deps: Pick<Deps, "systems" | "clock">, tx: Tx, { id }: Request): Promise<void> {
-  if (deps.systems.marks().length === 0) return;
-  await tx.jobs.put({ id: `mark:${id}`, kind: "mark", request: id, dueAt: deps.clock.now() });
-}
 
 /** Doing it twice marks it once. */
 export async function markChange(

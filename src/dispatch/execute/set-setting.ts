@@ -9,10 +9,10 @@ import { isHalt } from "../../core/records/halt.ts";
 import type { PlannedSetting, SettingChange } from "../../core/records/plan.ts";
 import type { Request, StepRecord } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { appendAudit } from "../append-audit.ts";
 import { plainEvent, requestEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import type { ChangeStep, CutShort, ExecutionDeps } from "../handling.ts";
+import { recordAudit } from "../record-audit.ts";
 import { transition } from "../request/transition.ts";
 import { acceptCluster } from "./accept-cluster.ts";
 import { entryOf, withEntry } from "./setting-entry.ts";
@@ -71,11 +71,13 @@ async function changeIt(deps: Deps, tx: Tx, request: Request, change: SettingCha
     actor: null,
     details: { ...details, by: request.requester.userId },
   });
-  await appendAudit(tx, event, deps.channels.audit);
+  await recordAudit(deps, tx, event);
   if (setting === "policy") {
-    await appendAudit(tx, policyLoaded(request, change), deps.channels.audit);
+    await recordAudit(deps, tx, policyLoaded(request, change));
     for (const [cluster, uid] of Object.entries(mapAt(change.after, "clusterUids")))
-      await acceptCluster(tx, { cluster, uid: String(uid), by: request.id, request: request.id }, deps.channels.audit);
+      await acceptCluster(tx, { cluster, uid: String(uid), by: request.id, request: request.id }, (accepted) =>
+        recordAudit(deps, tx, accepted),
+      );
   }
   for (const feature of deps.features) await feature.onSetting?.(deps, tx, request, { setting, before, after });
   if (setting === "freezes" && after !== null)

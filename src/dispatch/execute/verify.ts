@@ -15,16 +15,14 @@ import { clusterConfig } from "../cluster-config.ts";
 import type { Deps } from "../deps.ts";
 import type { ExecutionContext, ExecutionDeps, Watchers } from "../handling.ts";
 import { confirmResult, goalWatcher } from "../hooks.ts";
-import type { CardDeps } from "../request/messages.ts";
 import { otherHalt } from "../request/on-hold.ts";
-import { refreshCard } from "../request/refresh-card.ts";
 import { transition } from "../request/transition.ts";
 import { endDuplicatesLater } from "./already-done.ts";
 import { watchEffect } from "./apply-effect.ts";
 import { watchForBrokenPod } from "./broken-pod.ts";
 import { watchLeaseMs } from "./context.ts";
-import { scheduleMark } from "./mark-change.ts";
 import { withNotRestored } from "./not-restored.ts";
+import { scheduleMark } from "./schedule-mark.ts";
 import { entryOf } from "./setting-entry.ts";
 import { verifyFields } from "./verify-fields.ts";
 import { watchDrain } from "./watch-drain.ts";
@@ -305,10 +303,7 @@ function sum(all: readonly (Progress | null)[]): Progress {
  * Returns a function that shows progress on the card. Updates are written one at a time, and the newest wins. A failed
  * update is logged, and the next one is still tried.
  */
-export function progressReporter(
-  deps: Pick<Deps, "store" | "people" | "policy" | "onCall" | "clock" | "log" | "nudge"> & CardDeps,
-  request: Pick<Request, "id">,
-): (progress: Progress) => void {
+export function progressReporter(deps: Deps, request: Pick<Request, "id">): (progress: Progress) => void {
   let next: Progress | null = null;
   let busy = false;
   const run = async (): Promise<void> => {
@@ -319,7 +314,7 @@ export function progressReporter(
         next = null;
         const now = await deps.store.requests.get(request.id);
         if (now === null || now.state !== "verifying") break;
-        await refreshCard(deps, now, progress);
+        await deps.messages.refreshCard(deps, now, progress);
         deps.nudge();
       }
     } finally {

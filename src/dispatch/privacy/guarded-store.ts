@@ -9,9 +9,10 @@ import type { Incident } from "../../core/records/incident.ts";
 import { channelOf } from "../../core/records/incident.ts";
 import type { OutboxMessage } from "../../core/records/outbox.ts";
 import type { Request } from "../../core/records/request.ts";
-import { cardKey, requestOfCard } from "../request/messages.ts";
+import { cardKey, requestOfCard } from "../request/card-key.ts";
 import { belongsTo, idOnly } from "./messages.ts";
-import { directKey, isParty } from "./of-request.ts";
+import { isParty } from "./of-request.ts";
+import { directKey } from "./private-cards.ts";
 
 /** So many requests are remembered as belonging to no incident. That never changes, so their messages cost no read. */
 const maxPublicCached = 10_000;

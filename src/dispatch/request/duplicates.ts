@@ -10,8 +10,9 @@ import { releaseIn } from "../../core/records/helm.ts";
 import { changedObjects } from "../../core/records/plan.ts";
 import type { Request, RequestState } from "../../core/records/request.ts";
 import { privateIncidentOf } from "../privacy/of-request.ts";
-import { waitingStates } from "./repeated-command.ts";
 import { isRepeatable, isSameChange } from "./same-change.ts";
+
+export const waitingStates: readonly RequestState[] = ["planned", "pending"];
 
 const maxCompared = 50;
 

@@ -27,12 +27,12 @@ import { expiredGroupsParts } from "../decide/expired-groups.ts";
 import type { Deps } from "../deps.ts";
 import type { CommandDeps } from "../handling.ts";
 import { idOnly } from "../privacy/messages.ts";
-import { directKey } from "../privacy/of-request.ts";
+import { directKey } from "../privacy/private-cards.ts";
 import { Visibility } from "../privacy/visibility.ts";
 import { isUrgent, requestLine } from "../render/digest.ts";
+import { cardKey } from "./card-key.ts";
 import { onCallByGroup } from "./card-status.ts";
 import { brokenParts, mayRead } from "./home-broken.ts";
-import { cardKey } from "./messages.ts";
 import { delegationParts, haltAndFreezeParts } from "./temporary.ts";
 
 /** A Home holds a hundred blocks (docs.slack.dev/reference/views/home-tab-views). These leave room for what is broken. */

@@ -3,7 +3,6 @@
 import type { Effect } from "../../approvals/lifecycle/events.ts";
 import { type IsMatched, matchedRisks } from "../../approvals/policy/matched-risks.ts";
 import { reviewButton } from "../../changes/render/review.ts";
-import { parseRequestId, type RequestId } from "../../core/ids.ts";
 import type { Json } from "../../core/json/json.ts";
 import { message, person } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
@@ -16,20 +15,8 @@ import { commandText } from "../parse/command-text.ts";
 import { approvalRequestMessage, unansweredMessage } from "../render/approval-request.ts";
 import { replacedCard, requestCard, resultMessage } from "../render/card.ts";
 import { voteNoteMessage } from "../render/vote-note.ts";
+import { cardKey } from "./card-key.ts";
 import { asHalted, formatHalt } from "./on-hold.ts";
-
-/** One living message per version: what was voted on is never edited into something else. */
-export function cardKey(request: Pick<Request, "id" | "version" | "moves" | "restoredAt">): string {
-  const first = request.version === 1 ? `card:${request.id}` : `card:${request.id}:${request.version}`;
-  const key = request.restoredAt === undefined ? first : `${first}:restored-${request.restoredAt}`;
-  return request.moves === undefined ? key : `${key}:moved-${request.moves}`;
-}
-
-/** The request whose card a message's key names, or null for any other message. */
-export function requestOfCard(key: string): RequestId | null {
-  const [kind, id = ""] = key.split(":");
-  return kind === "card" ? parseRequestId(id) : null;
-}
 
 /** The dependencies for rendering a card. */
 export type CardDeps = Pick<Deps, "verbs" | "policy">;

@@ -11,11 +11,11 @@ import type { Request, RequestState } from "../../core/records/request.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
 import { withoutRestartTime } from "../../kubernetes/history.ts";
+import { waitingStates } from "./duplicates.ts";
 
 /** Once a request is approved, the same change may be wanted again. Retyping after Slack's error takes only moments. */
 const typedAgainMs = 2 * minuteMs;
 
-export const waitingStates: readonly RequestState[] = ["planned", "pending"];
 export const underWayStates: readonly RequestState[] = ["approved", "executing", "verifying"];
 /** How many requests of one person and one object are compared, newest first. */
 const maxCompared = 10;

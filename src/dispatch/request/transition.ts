@@ -10,18 +10,16 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { prunedRefusal } from "../../core/verbs/find-request.ts";
 import { scheduleCheck } from "../after-change/schedule.ts";
-import { appendAudit } from "../append-audit.ts";
 import { syncAutoUndo } from "../auto-undo/record.ts";
-import { lookUpVoters, type VoterLookup, votersOf } from "../decide/eligibility.ts";
+import { lookUpVoters, type VoterLookup, votersOf } from "../decide/voters.ts";
 import type { Deps } from "../deps.ts";
 import { onTransition } from "../hooks.ts";
 import { lockKeys } from "../plan/lock-keys.ts";
+import { recordAudit } from "../record-audit.ts";
 import { stopSyncLater } from "../syncs/started.ts";
 import { syncTemporaryChange } from "../temporary/record.ts";
 import { closeAnnouncement } from "./announcement.ts";
-import { messagesOf, replacedCardOf } from "./messages.ts";
 import { haltFor, haltKindOf } from "./on-hold.ts";
-import { refreshCard } from "./refresh-card.ts";
 
 export interface TransitionOptions {
   /** Also looked up, besides those who voted. */
@@ -62,7 +60,7 @@ export async function transition(
     if (stepped === "look-again") continue;
     if (isRefusal(stepped)) return stepped;
     if (stepped.effects.some((effect) => effect.kind === "card")) {
-      const refreshed = refreshCard(deps, stepped.request, null);
+      const refreshed = deps.messages.refreshCard(deps, stepped.request, null);
       // Whoever voted is answered by the record, and does not wait for what the card says of the others.
       if (options.byUserId === undefined) await refreshed;
       else refreshed.catch((error: unknown) => deps.log.warn("a card was not refreshed", { id, ...whyOf(error) }));
@@ -113,7 +111,7 @@ async function stepStored(
       const refusal = (await options.also?.(tx, next.request)) ?? null;
       if (refusal !== null) return refusal;
       if (event.kind === "replanned" && next.request.version !== request.version)
-        await tx.outbox.put(replacedCardOf(request, event.changed));
+        await tx.outbox.put(deps.messages.replacedCardOf(request, event.changed));
       await storeStep(deps, tx, { before: request, next, now: context.now });
       return next;
     },
@@ -141,7 +139,7 @@ export async function writeEffects(deps: Deps, tx: Tx, request: Request, effects
   const told = await withAccessEnd(tx, request);
   const records: AuditRecord[] = [];
   for (const effect of effects) {
-    if (effect.kind === "audit") records.push(await appendAudit(tx, effect.event, deps.channels.audit));
+    if (effect.kind === "audit") records.push(await recordAudit(deps, tx, effect.event));
     if (effect.kind === "free-locks") await tx.locks.free(request.id);
     if (effect.kind === "schedule")
       await tx.jobs.put({
@@ -151,7 +149,7 @@ export async function writeEffects(deps: Deps, tx: Tx, request: Request, effects
         dueAt: effect.dueAt,
         ...(effect.job === "execute" ? { targets: lockKeys(request.plan) } : {}),
       });
-    for (const outgoing of messagesOf(deps, told, { effect, halted })) await tx.outbox.put(outgoing);
+    for (const outgoing of deps.messages.messagesOf(deps, told, { effect, halted })) await tx.outbox.put(outgoing);
   }
   if (effects.some(({ kind }) => kind === "card")) await closeAnnouncement(tx, request);
   for (const feature of deps.features) await feature.onRecorded?.(deps, tx, request, records);

@@ -11,7 +11,7 @@ import type { OutboxRow } from "../../core/records/outbox.ts";
 import { approvingUsers, type Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { isFirst } from "../once.ts";
-import { requestOfCard } from "../request/messages.ts";
+import { requestOfCard } from "../request/card-key.ts";
 
 export interface Dropped {
   readonly row: OutboxRow;

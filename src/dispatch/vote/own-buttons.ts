@@ -7,8 +7,8 @@ import type { CardOrigin } from "../../core/ports/surface.ts";
 import { summaryKey } from "../../core/records/incident.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
-import { directKey } from "../privacy/of-request.ts";
-import { cardKey } from "../request/messages.ts";
+import { directKey } from "../privacy/private-cards.ts";
+import { cardKey } from "../request/card-key.ts";
 import { buttonToken, isButtonToken } from "./vote-token.ts";
 
 export interface CardValue {

@@ -9,7 +9,7 @@ import type { EffectChange } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { callerKey } from "../../core/records/statement.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
-import { lookUpVoters } from "../../dispatch/decide/eligibility.ts";
+import { lookUpVoters } from "../../dispatch/decide/voters.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { issueStatement } from "./issue.ts";
 

@@ -3,9 +3,9 @@
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import type { Access } from "../../core/kube/access.ts";
+import { isApprovedGroup } from "../../core/kube/approved-group.ts";
 import { accessesOf, formatAccess } from "../../core/kube/call-access.ts";
 import type { Call } from "../../core/kube/kube.ts";
-import { isApprovedGroup } from "../../core/kube/role.ts";
 import type { Allowed } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { visible } from "../../core/text/visible.ts";

@@ -2,8 +2,8 @@
 import { accountReadOnlyRefusal, isReservedName } from "../../core/account.ts";
 import type { ImpersonationConfig } from "../../core/config/config.ts";
 import type { ClusterNames } from "../../core/kube/access.ts";
+import { approvedGroup } from "../../core/kube/approved-group.ts";
 import { claimOf } from "../../core/kube/link-claim.ts";
-import { approvedGroup } from "../../core/kube/role.ts";
 import type { Link, Person } from "../../core/person.ts";
 import type { Caller } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";

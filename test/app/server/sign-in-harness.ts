@@ -1,4 +1,5 @@
 // Serves the sign-in pages on a real store and listener, with scripted providers and people.
+
 import type { TestContext } from "node:test";
 import { features } from "../../../src/app/features.ts";
 import { serveWeb } from "../../../src/app/server/serve.ts";
@@ -14,6 +15,7 @@ import type { Store } from "../../../src/core/ports/store.ts";
 import type { AuditRecord } from "../../../src/core/records/audit.ts";
 import { isRefusal, type Refusal, refuse } from "../../../src/core/refusal.ts";
 import type { Deps, PendingStepUp, StepUpOffer } from "../../../src/dispatch/deps.ts";
+import { messages } from "../../../src/dispatch/messages.ts";
 import type { SignInActions, SignInDeps } from "../../../src/dispatch/sign-in/deps.ts";
 import { type SignInFlow, signInFlow } from "../../../src/dispatch/sign-in/flow.ts";
 import { handOverPurpose } from "../../../src/dispatch/sign-in/hand-over.ts";
@@ -123,6 +125,7 @@ export async function startSignInHarness(
       verbs: new Map(),
       checkChangesAllowed: () => null,
       channels: { approvals: "C0APPR001", audit: "C0AUDIT01" },
+      messages,
       nudge: () => undefined,
       offerStepUp: (asked: PendingStepUp) => offerStepUp(asked),
       features,

@@ -1,4 +1,5 @@
 // Stages a claimed request for the executor: the real lifecycle, a store in memory, and a cluster that answers by a script.
+
 import assert from "node:assert/strict";
 import type { Json } from "../../../src/core/json/json.ts";
 import type { Call, KubeObject } from "../../../src/core/kube/kube.ts";
@@ -12,6 +13,7 @@ import type { Refusal } from "../../../src/core/refusal.ts";
 import type { Deps } from "../../../src/dispatch/deps.ts";
 import { applyChanges } from "../../../src/dispatch/execute/apply-changes.ts";
 import type { ApplyOutcome, ExecutionContext } from "../../../src/dispatch/handling.ts";
+import { messages } from "../../../src/dispatch/messages.ts";
 import { asker, everyone, executing, held } from "../../approvals/fixtures.ts";
 import { makePolicy, makeRule, start } from "../../approvals/make.ts";
 import { after, live, update } from "./samples.ts";
@@ -115,6 +117,7 @@ export class Stage {
       log: { debug() {}, info() {}, warn() {}, error() {} },
       config: { clusters: [] },
       channels: { approvals: "C2", audit: "C3" },
+      messages,
       features: [],
       systems: noSystems,
       effects: { get: () => null },

@@ -1,4 +1,5 @@
 // Tests that a report posts once despite kills, and that after an outage only the last hour's newest one is sent.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { features } from "../../../src/app/features.ts";
@@ -7,6 +8,7 @@ import { message } from "../../../src/core/messages/message.ts";
 import type { Store } from "../../../src/core/ports/store.ts";
 import { defineRead } from "../../../src/core/verbs/action.ts";
 import type { CommandDeps } from "../../../src/dispatch/handling.ts";
+import { messages } from "../../../src/dispatch/messages.ts";
 import { runReport } from "../../../src/features/checks/reports/run.ts";
 import { reportJob } from "../../../src/features/checks/reports/times.ts";
 import { makePolicy, makeRule } from "../../approvals/make.ts";
@@ -75,6 +77,7 @@ function handlingOf(store: Store, now: () => number, passes = (): void => undefi
     policy: () => makePolicy([rule]),
     config: { channels: { defaults: [] }, identity: null, clusters: [] },
     channels: { audit: "C1", approvals: "C2" },
+    messages,
     channelId: () => step("C3"),
     nudge: () => undefined,
     people: { channel: () => step({ name: "shop", isDirect: false }) },

@@ -1,10 +1,12 @@
 // Tests the jobs of an incident report on a real store while Slack or the draft fails.
+
 import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import { noRequest } from "../../../src/core/ids.ts";
 import { TryLater } from "../../../src/core/ports/incident-channels.ts";
 import { refuse } from "../../../src/core/refusal.ts";
 import type { CommandDeps } from "../../../src/dispatch/handling.ts";
+import { messages } from "../../../src/dispatch/messages.ts";
 import { isMember } from "../../../src/dispatch/privacy/members.ts";
 import { incidentJob } from "../../../src/features/incidents/jobs.ts";
 import { config, declaredAt, sampleEntry, sampleIncident } from "../../store/incident-samples.ts";
@@ -23,6 +25,7 @@ async function resolved(t: TestContext, over: object = {}) {
     clock,
     log: silent,
     channels: { audit: "C-audit" },
+    messages,
     inForce: () => ({ incidents: config }),
     config: { jobs: { limits: { people: 4 } } },
     random: () => Uint8Array.of(0),

@@ -9,7 +9,7 @@ import { hourMs, minuteMs } from "../../../core/time/duration.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
 import { lockKeys } from "../../../dispatch/plan/lock-keys.ts";
-import { cardKey } from "../../../dispatch/request/messages.ts";
+import { cardKey } from "../../../dispatch/request/card-key.ts";
 import { cleanUp } from "./clean-up.ts";
 import { freeBranch } from "./merge.ts";
 import { type MergedPullRequest, mergedOf } from "./merged.ts";

@@ -1,4 +1,5 @@
 // Stages an approved commit at any step of its run, with a real store and without a bot. No wait takes any time.
+
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { after, type TestContext } from "node:test";
@@ -17,6 +18,7 @@ import { isRefusal, type Refusal, refuse } from "../../../../src/core/refusal.ts
 import type { Deps } from "../../../../src/dispatch/deps.ts";
 import { planAgain } from "../../../../src/dispatch/execute/context.ts";
 import type { ExecutionContext } from "../../../../src/dispatch/handling.ts";
+import { messages } from "../../../../src/dispatch/messages.ts";
 import { lockKeys } from "../../../../src/dispatch/plan/lock-keys.ts";
 import { fingerprintOf } from "../../../../src/features/git/plan/fingerprint.ts";
 import { hashOf } from "../../../../src/features/git/run/approved.ts";
@@ -74,6 +76,7 @@ async function stage(t: TestContext, store: Store, options: Options & { readonly
     log: silent,
     config: { clusters: [] },
     channels: { approvals: "C2", audit: "C3" },
+    messages,
     verbs: new Map([[verb.name, { ...verb, decide }]]),
     features: [],
     clusters: { ...clusters, as: () => clusters },

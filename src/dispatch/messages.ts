@@ -1,0 +1,9 @@
+// Gathers the functions that word a request's cards, notices and audit lines, for `Deps`.
+
+import { troubleNotice } from "./after-change/notice.ts";
+import type { Messages } from "./deps.ts";
+import { auditLine } from "./render/audit-line.ts";
+import { cardOf, messagesOf, replacedCardOf } from "./request/messages.ts";
+import { refreshCard } from "./request/refresh-card.ts";
+
+export const messages: Messages = { auditLine, cardOf, messagesOf, refreshCard, replacedCardOf, troubleNotice };

@@ -1,0 +1,38 @@
+// Appends an audit record and queues its line for the audit channel, in one transaction.
+
+import type { Tx } from "../core/ports/store.ts";
+import type { AuditCode, AuditEvent, AuditRecord } from "../core/records/audit.ts";
+import { redactJson } from "../core/secrets/secrets.ts";
+import type { Messages } from "./deps.ts";
+
+interface AuditDeps {
+  readonly channels: { readonly audit: string };
+  readonly messages: Pick<Messages, "auditLine">;
+}
+
+/** The steps of a request that goes well. Its start, its end, break-glass and whatever else happens are not among them. */
+const routineCodes: ReadonlySet<AuditCode> = new Set([
+  ...(["request.posted", "approvers.asked", "look.started", "look.ended", "vote.cast", "request.approved"] as const),
+  ...(["execution.claimed", "write.intended", "write.done", "execution.verified", "run.step"] as const),
+]);
+
+/**
+ * The record is authoritative and the post is a copy. Secrets are redacted from both. The lines of one request form a
+ * thread under the first.
+ */
+export async function recordAudit(deps: AuditDeps, tx: Tx, event: AuditEvent): Promise<AuditRecord> {
+  const record = await tx.audit.append({ ...event, details: redactJson(event.details) });
+  const root = event.request === null ? null : `audit:${event.request}`;
+  const opens = event.code === "request.created";
+  await tx.outbox.put({
+    // A restored store uses numbers again. Without the hash, the post of a lost entry would count as this one's.
+    key: opens && root !== null ? root : `audit:#${record.seq}:${record.hash.slice(-12)}`,
+    living: false,
+    to: { channelId: deps.channels.audit, thread: root === null || opens ? null : { key: root } },
+    message: deps.messages.auditLine(record),
+    request: event.request,
+    lane: "audit",
+    routine: root !== null && event.outcome === "ok" && routineCodes.has(event.code),
+  });
+  return record;
+}
