@@ -1,5 +1,6 @@
 // Runs a real query on each source of logs, traces, metrics and alerts, and says which setting keeps the bot from its data.
-import { type ClusterMatcher, type ClusterScope, viewOf } from "../../core/config/cluster-scope.ts";
+import { type ClusterMatcher, viewOf } from "../../core/config/cluster-scope.ts";
+import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import { defaultLabel } from "../../core/config/covered-clusters.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";

@@ -1,5 +1,6 @@
 // Parses a Prometheus alert from its usual labels and annotations.
-import { type ClusterScope, clusterOfLabels } from "../config/cluster-scope.ts";
+import { clusterOfLabels } from "../config/cluster-scope.ts";
+import type { ClusterScope } from "../config/covered-clusters.ts";
 import type { FiredAlert } from "../records/alert.ts";
 import { redact } from "../secrets/secrets.ts";
 import { oneLine } from "../text/one-line.ts";

@@ -1,21 +1,10 @@
 // Tells which cluster an outside system's data belongs to, by the system's cluster label and aliases.
 
 import { type Refusal, refuse } from "../refusal.ts";
+import type { ClusterScope } from "./covered-clusters.ts";
 import { defaultLabel } from "./covered-clusters.ts";
 
 type Labels = Readonly<Record<string, string>>;
-
-/** What the configuration says about the clusters of one server. */
-export interface ClusterScope {
-  /** The clusters whose data it may hold. */
-  readonly clusters: readonly string[];
-  /** All clusters of the configuration. */
-  readonly known: readonly string[];
-  /** null: none is configured, so queries get no matcher. */
-  readonly label: string | null;
-  /** Value of the label → cluster. */
-  readonly aliases: Labels;
-}
 
 /** Matches data whose label has one of the values. */
 export interface ClusterMatcher {

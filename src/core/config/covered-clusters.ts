@@ -1,6 +1,16 @@
 // Derives from a server's settings which clusters it covers, and by which label.
 
-import type { ClusterScope } from "./cluster-scope.ts";
+/** What the configuration says about the clusters of one server. */
+export interface ClusterScope {
+  /** The clusters whose data it may hold. */
+  readonly clusters: readonly string[];
+  /** All clusters of the configuration. */
+  readonly known: readonly string[];
+  /** null: none is configured, so queries get no matcher. */
+  readonly label: string | null;
+  /** Value of the label → cluster. */
+  readonly aliases: Readonly<Record<string, string>>;
+}
 
 /** The label of kubernetes-mixin. Alerts are read by it even where no label is configured. */
 export const defaultLabel = "cluster";

@@ -1,7 +1,7 @@
 // The port that reads alerts and symptoms for a cluster, namespace or workload from an outside system.
 // They help to diagnose what is wrong there.
 
-import type { ClusterScope } from "../config/cluster-scope.ts";
+import type { ClusterScope } from "../config/covered-clusters.ts";
 import type { Picture } from "../messages/picture.ts";
 import type { FiredAlert, SentAlert } from "../records/alert.ts";
 import type { Refusal } from "../refusal.ts";

@@ -1,6 +1,6 @@
 // The port through which verbs find the configured outside systems and their capabilities.
 
-import type { ClusterScope } from "../config/cluster-scope.ts";
+import type { ClusterScope } from "../config/covered-clusters.ts";
 import { pipelineSystem } from "../records/ci.ts";
 import type { Refusal } from "../refusal.ts";
 import type { ChangeMarks } from "./change-marks.ts";

@@ -1,6 +1,6 @@
 // Checks whether the trusted alert that gives an incident its powers still fires.
 
-import type { ClusterScope } from "../../core/config/cluster-scope.ts";
+import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import { webhookSenders } from "../../core/config/covered-clusters.ts";
 import type { AlertSource } from "../../core/ports/signals.ts";
 import { type FiredAlert, fingerprintOf } from "../../core/records/alert.ts";

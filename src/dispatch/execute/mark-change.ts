@@ -1,7 +1,8 @@
 // Marks a verified change in outside systems that show history, such as annotations on dashboards.
 
 import { changeView } from "../../changes/view.ts";
-import { type ClusterScope, labelValues } from "../../core/config/cluster-scope.ts";
+import { labelValues } from "../../core/config/cluster-scope.ts";
+import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import type { ExecutedChange } from "../../core/ports/change-marks.ts";
 import type { Job } from "../../core/ports/store.ts";
 import type { MarkServer } from "../../core/ports/systems.ts";

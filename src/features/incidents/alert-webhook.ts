@@ -4,7 +4,7 @@
 import { createHash, timingSafeEqual } from "node:crypto";
 import { firedAlert } from "../../core/alerts/fired-alert.ts";
 import { mapInSlices } from "../../core/async/event-loop.ts";
-import type { ClusterScope } from "../../core/config/cluster-scope.ts";
+import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import type { Route } from "../../core/http/route.ts";
 import { plain } from "../../core/http/route.ts";
 import { digestOfText } from "../../core/json/digest.ts";

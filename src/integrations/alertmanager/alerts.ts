@@ -1,6 +1,7 @@
 // `alerts`: lists the firing alerts, most severe and newest first, in few enough lines for a phone.
 import { alertSubject } from "../../core/alerts/subject.ts";
-import { type ClusterScope, clusterOfLabels, formatServer } from "../../core/config/cluster-scope.ts";
+import { clusterOfLabels, formatServer } from "../../core/config/cluster-scope.ts";
+import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { optionalAsTyped } from "../../core/verbs/params.ts";
 import { isElsewhere, isNarrowed } from "./clusters.ts";

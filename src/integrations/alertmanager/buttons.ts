@@ -1,7 +1,7 @@
 // The buttons under an alert: find its cause, silence it, or declare an incident.
 import { diagnoseCommand } from "../../core/alerts/diagnose-command.ts";
 import { alertTitle, firedAlert } from "../../core/alerts/fired-alert.ts";
-import type { ClusterScope } from "../../core/config/cluster-scope.ts";
+import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import { defaultLabel } from "../../core/config/covered-clusters.ts";
 import type { Button } from "../../core/messages/message.ts";
 import type { FiredAlert } from "../../core/records/alert.ts";

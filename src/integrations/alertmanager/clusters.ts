@@ -1,10 +1,6 @@
 // Keeps the alerts and silences of one cluster apart from those of others.
-import {
-  type ClusterScope,
-  type ClusterView,
-  clusterOfLabels,
-  valuesPattern,
-} from "../../core/config/cluster-scope.ts";
+import { type ClusterView, clusterOfLabels, valuesPattern } from "../../core/config/cluster-scope.ts";
+import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import { defaultLabel } from "../../core/config/covered-clusters.ts";
 import type { Matcher } from "./matchers.ts";
 import type { Alert } from "./port.ts";

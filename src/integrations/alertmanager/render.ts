@@ -2,7 +2,8 @@
 
 import { firedAlert, reportsNoTrouble } from "../../core/alerts/fired-alert.ts";
 import { alertSubject, formatAlertObject } from "../../core/alerts/subject.ts";
-import { type ClusterScope, clusterOfLabels, formatUnknownCluster } from "../../core/config/cluster-scope.ts";
+import { clusterOfLabels, formatUnknownCluster } from "../../core/config/cluster-scope.ts";
+import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import { defaultLabel } from "../../core/config/covered-clusters.ts";
 import {
   bold,

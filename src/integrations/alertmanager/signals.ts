@@ -2,7 +2,7 @@
 
 import { firedAlert, reportsNoTrouble } from "../../core/alerts/fired-alert.ts";
 import { alertSubject, formatAlertObject } from "../../core/alerts/subject.ts";
-import type { ClusterScope } from "../../core/config/cluster-scope.ts";
+import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import { defaultLabel } from "../../core/config/covered-clusters.ts";
 import type { Signal, SignalPlace, Signals } from "../../core/ports/signals.ts";
 import type { FiredAlert } from "../../core/records/alert.ts";

@@ -1,6 +1,7 @@
 // `silence`: mutes the matching alerts for a time.
 
-import { type ClusterScope, type ClusterView, formatClusters } from "../../core/config/cluster-scope.ts";
+import { type ClusterView, formatClusters } from "../../core/config/cluster-scope.ts";
+import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import { defaultLabel } from "../../core/config/covered-clusters.ts";
 import { formatRequester } from "../../core/records/agent.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";

@@ -1,8 +1,9 @@
 // Defines an outside system as one value, from which its configuration, health checks and verbs are derived.
 
 import type { AuthConfig } from "../../core/config/auth.ts";
-import type { ClusterScope, ClusterView } from "../../core/config/cluster-scope.ts";
+import type { ClusterView } from "../../core/config/cluster-scope.ts";
 import type { Config } from "../../core/config/config.ts";
+import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import type { Setting } from "../../core/config/settings.ts";
 import type { AccessTarget } from "../../core/ports/access-targets.ts";
 import type { ChangeMarks } from "../../core/ports/change-marks.ts";
