@@ -41,6 +41,14 @@ test("Guarantee (policy): A new or silent name does not become a second name of 
     assert.match(await (await start(store, "late")).answer("late", "u3"), /Another cluster answers as late/);
   }));
 
+test("a name that was silent does not take the cluster of a new name", (t) =>
+  inStore(t, async (start, store) => {
+    await start(store, "silent");
+    const second = await start(store, "silent", "new");
+    assert.equal(await second.answer("new", "u1"), "ok");
+    assert.match(await second.answer("silent", "u1"), /It is the cluster new\./);
+  }));
+
 test("Guarantee (policy): All replicas offer the cluster that one of them saw, and follow its approval", (t) =>
   inStore(t, async (start, store) => {
     const [one, two] = [await start(store, "live"), await start(store, "live")];

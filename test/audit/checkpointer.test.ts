@@ -34,7 +34,7 @@ const place = (t: TestContext): Place => ({
 });
 
 /** A process's life on the two directories: store, key and checkpointer. */
-async function start(t: TestContext, at: Place, over: { readonly signer?: Signer } = {}) {
+async function start(t: TestContext, at: Place, over: { readonly signer?: Signer; readonly restores?: object } = {}) {
   const clock = manualClock();
   let checkpointer: Checkpointer | null = null;
   const store = await temporaryStore(t, {
@@ -51,7 +51,7 @@ async function start(t: TestContext, at: Place, over: { readonly signer?: Signer
     checkpointStore,
     clock,
     log: silent,
-    acceptance: fileAcceptance({ file: join(at.data, "audit-accept"), checkpointStore, clock }),
+    acceptance: fileAcceptance({ file: join(at.data, "audit-accept"), checkpointStore, clock, ...(over as object) }),
     tell: async (_, size) => {
       told.push(size);
     },
@@ -484,4 +484,20 @@ test("a person's acceptance holds for every replica", async (t) => {
   await standby.transact((tx) => tx.audit.append(sampleEvent({ code: "setting.changed", details })));
   await checkpointer.check();
   assert.equal(checkpointer.refusal(), null);
+});
+
+test("a restore is not accepted while the log is altered, and its hint names the restore", async (t) => {
+  const at = place(t);
+  const first = await start(t, at);
+  await append(first.store, 2);
+  await first.stop();
+  meddle(at, `UPDATE audit SET line = replace(line, '"index":0', '"index":7')`);
+  const restores = { waiting: () => ({ id: "a1" }), noticeLoss: async () => undefined, accept: t.mock.fn() };
+  const file = join(at.data, "audit-accept");
+  writeFileSync(file, "accept a1\n");
+  const { checkpointer, checkpointStore, clock, stop } = await start(t, at, { restores });
+  await checkpointer.check();
+  assert.deepEqual([checkpointer.mismatch()?.kind, restores.accept.mock.callCount()], ["altered", 0]);
+  assert.match(fileAcceptance({ file, checkpointStore, clock, restores } as never).hint("why"), /accept restore a1/);
+  await stop();
 });

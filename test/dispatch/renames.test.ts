@@ -68,6 +68,16 @@ const cases = [
 
 for (const [name, before, after, expected] of cases) test(name, () => assert.match(said(before, after), expected));
 
+test("a known name that gets another cluster's uid is its second name, and a removal is reported once", () => {
+  const cluster = (name: string, uid: string) => ({ name, environment: "live", uid });
+  const kinds = (...lists: Parameters<typeof compareClusters>) => compareClusters(...lists).map(({ kind }) => kind);
+  const [one, two] = [cluster("eu-1", "a"), cluster("eu-2", "b")];
+  assert.deepEqual(kinds([one, two], [one, { ...two, uid: "a" }]), ["second-name", "replaced"]);
+  assert.deepEqual(kinds([one, { ...two, isRemoved: true }], [one]), []);
+  const [removed] = compareClusters([one], [two, cluster("eu-3", "")]);
+  assert.deepEqual(removed, { kind: "removed", from: one, candidates: [cluster("eu-3", "")] });
+});
+
 test("a canary goes back in its renamed cluster, and what was read under the old name ends nothing", async () => {
   const workload = { kind: "Deployment", name: "new", uid: "u2" };
   const canary = { to: "new", workload, server: "m", steps: [10], everyMs: 1, maxErrorPercent: 1, minRequests: 1 };
@@ -75,6 +85,8 @@ test("a canary goes back in its renamed cluster, and what was read under the old
   const deps = jobDeps(store, { features: [] });
   await store.transact(async (tx) => {
     for (const one of [plain, shifting]) await tx.temporaryChanges.put(one);
+    await renameRecords(deps, tx, asClusterName);
+    assert.equal((await tx.temporaryChanges.get(shifting.id))?.ending, null, "its cluster kept its name");
     await renameRecords(deps, tx, () => asClusterName("paris"));
   });
   await recordOutcome(deps, plain, "gone");

@@ -47,6 +47,9 @@ test("only a request whose earlier execution would be noticed may be approved ag
     ["its start has passed", { plan: { ...restart, notBefore: now } }, false],
     ["it needs no approval", { requirement: null }, false],
     ["it was running", { state: "executing", execution }, false],
+    ["it can't be decrypted", { isUnreadable: true }, false],
+    ["it changes nothing that can be compared", { plan: { ...plan, changes: [] } }, false],
+    ["it changes a setting", { plan: { ...plan, changes: [{ kind: "setting" }] } }, true],
     ["it has expired", { expiresAt: now }, false],
     ["it is a step of a run", { under: {} }, false],
     ["it is an automatic undo", { undoes: {} }, false],
@@ -98,6 +101,28 @@ test("the same loss is one restore, also after its acceptance, and another loss 
   await late.noticeLoss({ ...loss, key: "second" });
   assert.ok(late.needsReset() && late.waiting()?.isDetected);
   assert.deepEqual(await codes(), ["store.restored", "restore.accepted", "store.restored"]);
+});
+
+test("a restore is reset and accepted once, and its halt replaces no earlier one", async (t) => {
+  const { store, replica, codes, reset } = await restored(t);
+  const halt = { by: "ana", at: now, reason: "a leak" };
+  await store.transact((tx) => tx.settings.set("halted", halt));
+  const counted = t.mock.fn(reset);
+  const one = replica();
+  await one.resetWith(counted);
+  for (const each of [one, replica()]) await each.accept("a1", { halts: true });
+  assert.deepEqual(await codes(), ["store.restored", "restore.accepted"]);
+  assert.deepEqual([await store.settings.get("halted"), counted.mock.callCount()], [halt, 1]);
+});
+
+test("a replica that repeats its loss does not replace a later one", async (t) => {
+  const { store, replica } = await restored(t);
+  const [one, two] = [replica(), replica()];
+  const loss = { why: "it is shorter", signed: 9, key: "first" };
+  await one.noticeLoss(loss);
+  await two.noticeLoss({ ...loss, key: "second" });
+  await one.noticeLoss(loss);
+  assert.equal(textAt(await store.settings.get("restored"), "loss", "key"), "second");
 });
 
 test("a damaged setting refuses changes too", async (t) => {
@@ -160,6 +185,24 @@ test("armed undos, next stages, sign-ins, delegations, access reviews and grants
     grants.map((one) => one?.state),
     ["ending", "planned"],
   );
+});
+
+test("what has ended already is not ended again", async (t) => {
+  const { store, deps, codes } = await restored(t);
+  const autoUndo = { state: "not-undone", says: "It helped." } as const;
+  const change = sampleRequest({ state: "done", endedAt: now, execution, autoUndo });
+  const link = { issuer: "https://idp", subject: "ada", claims: {}, groups: [], linkedAt: 1, seenAt: 1 };
+  await store.transact(async (tx) => {
+    await tx.requests.insert(change);
+    for (const kind of ["auto-undo", "follow-up"] as const)
+      await tx.jobs.put({ id: `${kind}:${change.id}`, kind, request: change.id, dueAt: now });
+    const account = { teamId: "T1", userId: "U1" };
+    await tx.links.insert({ id: "l1", account, link, endedAt: 1, revision: 1 } as never);
+  });
+  // It was in force when the reset read it.
+  const inForce = async () => [{ id: "d-1", from: requester, to: requester, groups: [] }];
+  await resetAfterRestore({ ...deps, store: { ...store, delegations: { ...store.delegations, inForce } } } as never);
+  assert.deepEqual([await current(store, change), await codes()], [change, []]);
 });
 
 test("a temporary change that may have been sent is undone, and a canary that may have passed is not", async (t) => {

@@ -2,3 +2,13 @@ src/features/canary/advance.ts:
   'judge: isStored': A canary that has ended or moved on never returns to its step. So `shift` and `recordOutcome` find the same in their own transactions, and store and send nothing.
 src/dispatch/auto-undo/job.ts:
   'advanceAutoUndo: change.autoUndo.isDelayed !== true': It only saves a transaction. `recordDelay` finds the same in its own, and stores nothing.
+src/dispatch/renames/compare.ts:
+  'compareClusters: name !== from.name': The same name with the same uid takes the first branch, where `isNew` drops it.
+src/dispatch/renames/follow.ts:
+  'readState: !accepted.some((one) => one.name === name)': A configured cluster would be compared a second time, without its environment. It has no freeze to lose by that, so nothing is described.
+  'followRenames: canonicalJson(next) === canonicalJson(state.known)': It only saves a transaction that stores the same list.
+  'followRenames: names.size > 0': It only saves work. Without new names each record keeps its own.
+src/dispatch/renames/records.ts:
+  'renameFreezes: moved.length > 0': It only saves the write of an empty list.
+src/dispatch/restore/reset.ts:
+  'signEverybodyOut: !(await tx.links.replace(ended(link, clock.now()), link.revision))': The link was read in this transaction, under the write lock, so its revision is the stored one.
