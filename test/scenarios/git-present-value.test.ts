@@ -49,7 +49,7 @@ function byHand(name: string, { replicas = 2, tag = "v1" }): void {
 test("Guarantee (git): A waiting commit keeps its votes after the same hot fix, and the app stays suspended", async () => {
   const card = await requestChange(env, ana, setImage("fix", "v2"));
   await complete("suspend fix for 1h");
-  await complete(setImage("fix", "v2"));
+  assert.match(await complete(setImage("fix", "v2")), /only the cluster changes.*repeat the command/);
   assert.equal(inGit("fix"), manifestOf("fix", "v1"));
   assert.match(await ask("rollback marketing/fix --dry-run"), /to 1 \(fix:v1\)(?!, by commit)/);
   assert.match(

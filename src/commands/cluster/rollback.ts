@@ -24,7 +24,7 @@ import { lastReady, startsTheSame, undoneAnnotations, undoTarget } from "../../k
 import { markFailedInHelm } from "../helm/releases/failed-templates.ts";
 import { checkRolledOut, redirectToRollout } from "../rollouts/argo/use-rollout.ts";
 import { undo } from "../rollouts/undo.ts";
-import { editsToRevision, findDeclared, findRunningBefore } from "./edits/to-revision.ts";
+import { editsToRevision, findDeclared, findRunningBefore, formatReturnToRunning } from "./edits/to-revision.ts";
 import { patchWorkloads } from "./rights/access.ts";
 import { listMarkedRevisions } from "./workloads/bad-revisions.ts";
 import { templateFacts } from "./workloads/template-facts.ts";
@@ -97,7 +97,7 @@ export const rollback = defineChange({
       return redirect ?? { ...refuse(wanted.code, `${name}: ${wanted.message}`, hint), ...forOwner };
     }
     const current = revisions.at(-1);
-    const edits = editsToRevision(live, wanted, declared);
+    const edits = editsToRevision({ live, revisions }, wanted, declared);
     if (isSameNormalized(withoutHash(mapAt(live.object, "spec", "template")), wanted.template)) {
       if (declared !== undefined && edits.fields.length > 0)
         return { ...toRunning(live, wanted, findDeclared(revisions, declared)), edits };
@@ -151,23 +151,13 @@ function toRunning(live: WorkloadWithRollouts, running: Revision, left: Revision
   const name = fullName(live.ref);
   const { revision, template } = running;
   const facts = templateFacts(live);
-  const from = left === undefined ? "" : ` from revision ${left.revision}`;
   return draft({
-    title: `Roll back ${formatObjectInProse(live.ref)}${from} to the running revision ${revision} (${imagesIn(running)})`,
+    ...formatReturnToRunning({ verb: "rollback", live, name }, running, left),
     changes: [changeTo(live, running)],
     goals: rolloutOf(live.object, live.ref).goals,
     restores: { object: live.ref, revision, name: running.name, template },
-    undo:
-      left === undefined
-        ? { kind: "none", because: "not possible, what it takes back has never run." }
-        : {
-            kind: "command",
-            invocation: { verb: "rollback", args: { target: name, to: String(left.revision) } },
-            says: `Go forward to revision ${left.revision} again`,
-          },
     ...facts,
     risks: [...badRevisionRisks(name, revision, running.problem), ...facts.risks],
-    highlights: ["The pods stay as they are. To go further back, name a revision with --to."],
   });
 }
 

@@ -20,14 +20,18 @@ import { isRefusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { flagOf, target, wholeNumber } from "../../core/verbs/params.ts";
 import { rolloutHash, rolloutState } from "../../kubernetes/argo-rollout.ts";
-import { isApplied } from "../../kubernetes/edits.ts";
 import { shortImage } from "../../kubernetes/images.ts";
 import { goalOf } from "../../kubernetes/judges/argo-rollout.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { oneRollout } from "../../kubernetes/live/rollouts.ts";
 import { readWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 import { undoTarget } from "../../kubernetes/revisions/undo-target.ts";
-import { editsToRevision } from "../cluster/edits/to-revision.ts";
+import {
+  editsToRevision,
+  findDeclared,
+  findRunningBefore,
+  formatReturnToRunning,
+} from "../cluster/edits/to-revision.ts";
 import { patchDeployments } from "../cluster/rights/access.ts";
 import { listMarkedRevisions } from "../cluster/workloads/bad-revisions.ts";
 import { holderFacts, holderOf } from "./argo/template.ts";
@@ -68,27 +72,29 @@ export const undo = defineChange({
       checkStatusIsCurrent({ ...live, workload: holder === live ? null : holder }) ??
       checkNotPaused(live);
     if (refusal !== null) return refusal;
-    const wanted = undoTarget(revisions, to);
-    if (isRefusal(wanted))
-      return refuse(wanted.code, `${name}: ${wanted.message}`, `${wanted.hint} ${seeState(live)}`.trim());
+    const { declared } = commandContext;
     const now = rolloutState(live.object);
+    const running = declared && to === undefined && now.isStable ? findRunningBefore(revisions, declared) : undefined;
+    const wanted = running ?? undoTarget(revisions, to);
+    if (isRefusal(wanted)) {
+      const none = refuse(wanted.code, `${name}: ${wanted.message}`, `${wanted.hint} ${seeState(live)}`.trim());
+      // The owner may have a release that the cluster's history does not know.
+      return to === undefined ? { ...none, edits: { object: holder.ref, fields: [] } } : none;
+    }
     const hash = textAt(wanted.template, "metadata", "labels", rolloutHash);
-    if (hash === now.hash)
-      return (
-        checkRolledOut(live) ??
-        refuse("already-so", `${name} already runs revision ${wanted.revision}.`, seeState(live))
-      );
+    const edits = editsToRevision({ live: holder, revisions }, wanted, declared);
+    const isRunning = hash === now.hash;
+    if (isRunning && (declared === undefined || edits.fields.length === 0)) {
+      const message = `${name} already runs revision ${wanted.revision}.`;
+      return { ...(checkRolledOut(live) ?? refuse("already-so", message, seeState(live))), edits };
+    }
     const isStable = hash === textAt(live.object, "status", "stableRS");
     const facts = holderFacts(live, holder);
-    const edits = editsToRevision(holder, wanted, commandContext.declared);
-    // A ReplicaSet has defaults that a Rollout's own template lacks. Those that the running one has too are no edits.
-    const running = { spec: { template: revisions.at(-1)?.template ?? {} } };
-    const fields = edits.fields.filter((edit) => edit.before !== undefined || !isApplied(running, edit));
     return draft({
       title: `Roll back ${formatObjectInProse(live.ref)} from revision ${now.revision} to ${wanted.revision} (${wanted.images.map(shortImage).join(", ")})`,
       changes: [changeTo(holder, wanted.template)],
-      edits: { ...edits, fields },
-      goals: [goalOf(live, { after: "undo", hash, from: now.hash, images: wanted.images })],
+      edits,
+      goals: [goalOf(live, { after: "undo", hash, from: isRunning ? null : now.hash, images: wanted.images })],
       restores: { object: holder.ref, revision: wanted.revision, name: wanted.name, template: wanted.template },
       undo: {
         kind: "command",
@@ -105,6 +111,9 @@ export const undo = defineChange({
         ...facts.notes,
       ],
       alsoDecidedAs: equivalentVerb("rollback", holder, to === undefined ? {} : { to: String(to) }),
+      ...(isRunning &&
+        declared &&
+        formatReturnToRunning({ verb: "undo", live, name }, wanted, findDeclared(revisions, declared))),
     });
   },
 });

@@ -1,9 +1,12 @@
 // Lists the edits that give a workload the pods of a revision, and says which revision came before the owner's values.
 
+import { formatObjectInProse } from "../../../changes/drafts/change.ts";
 import { at, type JsonObject } from "../../../core/json/json.ts";
 import { type Declared, type Edit, type Edits, invertEdits, podSpecPath } from "../../../core/records/edit.ts";
-import { editsBetween, editsByManifest, valueAt } from "../../../kubernetes/edits.ts";
+import type { Draft } from "../../../core/records/plan.ts";
+import { editsBetween, editsByManifest, isApplied, valueAt } from "../../../kubernetes/edits.ts";
 import type { Revision } from "../../../kubernetes/history.ts";
+import { shortImage } from "../../../kubernetes/images.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 import { normalizeObject } from "../../../kubernetes/normalise.ts";
 import { isRolledBack } from "../workloads/bad-revisions.ts";
@@ -14,9 +17,17 @@ const podSpecIn = (template: JsonObject) => at(normalizeObject({ template }), "t
  * Leaves out the template's labels and annotations: they hold restarts, checksums and copies of the version.
  * A return to the pods that run takes back what the owner declares otherwise.
  */
-export function editsToRevision(live: Live, { template }: Revision, declared: Declared | undefined): Edits {
-  const wanted = podSpecIn(template);
-  const fields = editsBetween(valueAt(normalizeObject(live.object), podSpecPath), wanted, podSpecPath);
+export function editsToRevision(
+  { live, revisions }: { readonly live: Live; readonly revisions: readonly Revision[] },
+  { template }: Revision,
+  declared: Declared | undefined,
+): Edits {
+  const running = { spec: { template: revisions.at(-1)?.template ?? {} } };
+  const stored = valueAt(normalizeObject(live.object), podSpecPath);
+  // A ReplicaSet has defaults that a Rollout's own template lacks. Those that the running one has too are no edits.
+  const fields = editsBetween(stored, podSpecIn(template), podSpecPath).filter(
+    (edit) => edit.before !== undefined || !isApplied(running, edit),
+  );
   if (declared === undefined) return { object: live.ref, fields };
   if (fields.length === 0) return { object: live.ref, fields: invertEdits(differences(template, declared)) };
   return { object: live.ref, fields: fields.map((edit) => ({ ...edit, before: valueAt(declared.object, edit.path) })) };
@@ -39,4 +50,26 @@ export function findRunningBefore(revisions: readonly Revision[], declared: Decl
   const owners = findDeclared(revisions, declared);
   const isBefore = owners === undefined ? declared.isAhead : owners === previous && isRolledBack(owners, revisions);
   return isBefore ? running : undefined;
+}
+
+/** What a return to the running revision says in place of an ordinary rollback. */
+export function formatReturnToRunning(
+  { verb, live, name }: { readonly verb: string; readonly live: Live; readonly name: string },
+  running: Revision,
+  left: Revision | undefined,
+): Pick<Draft, "title" | "undo" | "highlights"> {
+  const from = left === undefined ? "" : ` from revision ${left.revision}`;
+  const images = running.images.map(shortImage).join(", ");
+  return {
+    title: `Roll back ${formatObjectInProse(live.ref)}${from} to the running revision ${running.revision} (${images})`,
+    undo:
+      left === undefined
+        ? { kind: "none", because: "not possible, what it takes back has never run." }
+        : {
+            kind: "command",
+            invocation: { verb, args: { target: name, to: String(left.revision) } },
+            says: `Go forward to revision ${left.revision} again`,
+          },
+    highlights: ["The pods stay as they are. To go further back, name a revision with --to."],
+  };
 }

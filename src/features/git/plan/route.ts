@@ -28,7 +28,7 @@ export async function routeViaGit(deps: Deps, asked: OwnerInput): Promise<Routed
   const input = { ...asked, ...deployed };
   const { app, source } = deployed;
   if (commandContext.suspendedAhead?.includes(fullName(app.ref))) return null;
-  if (app.isSuspended && !mayCommitWhileSuspended(asked)) return null;
+  if (app.isSuspended && !mayCommitWhileSuspended(asked)) return withLastingWay(input);
   if (commandContext.suspendedAhead !== undefined && !isRefusal(direct)) {
     const [change] = objectChanges(direct.changes);
     // A step that has nothing to change today is a commit on the day that it has.
@@ -55,6 +55,13 @@ function mayCommitWhileSuspended({ direct, commandContext: { isStep, isAhead } }
   if (isStep === true || isAhead === true) return false;
   if (isRefusal(direct)) return true;
   return direct.draft.restores !== undefined && direct.draft.risks.some(({ kind }) => kind === "bad-revision");
+}
+
+/** Nobody repeats a step, and a repeated rollback may go further back. */
+function withLastingWay({ direct, app, commandContext: { isStep, isAhead } }: Input): Routed {
+  if (isRefusal(direct) || isStep === true || isAhead === true || direct.draft.restores !== undefined) return null;
+  const line = `${app.ref.name} is suspended, so only the cluster changes. To commit it afterwards, repeat the command.`;
+  return { ...direct, draft: { ...direct.draft, highlights: [...(direct.draft.highlights ?? []), line] } };
 }
 
 async function planFromGit(deps: Deps, input: Input, git: Checkout): Promise<Routed> {

@@ -63,7 +63,8 @@ async function route({ app = application("shop"), repositories = [unreachable()]
     renderer: { render: async () => [deployment(3)] },
   };
   const routed = await routeViaGit(deps as never, input as never);
-  return { routed, decisions, isUntouched: routed === null };
+  const isUntouched = routed === null || (!isRefusal(routed) && /is suspended/.test(String(routed.draft.highlights)));
+  return { routed, decisions, isUntouched };
 }
 
 const refusalFor = async (of: Case) => refusalIn((await route(of)).routed);
