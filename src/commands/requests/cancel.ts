@@ -1,5 +1,6 @@
 // `cancel`: withdraws a request before it starts, stops watching its result, or calls off its undo.
 
+import { leftCommitParts } from "../../changes/render/stopped-commit.ts";
 import { code, message, personName } from "../../core/messages/message.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineOwn } from "../../core/verbs/action.ts";
@@ -24,7 +25,7 @@ export const cancel = defineOwn({
     if (isRefusal(cancelled)) return cancelled;
     if (cancelled.autoUndo !== undefined) {
       const says = `The undo of ${cancelled.id} is called off. The change stays: ${cancelled.plan.title}`;
-      return message(says, [{ kind: "text", icon: "ok", text: [says] }]);
+      return message(says, [{ kind: "text", icon: "ok", text: [says] }, ...leftCommitParts(cancelled)]);
     }
     return message(`${cancelled.id} is ${cancelled.state}.`, [
       {
@@ -37,6 +38,7 @@ export const cancel = defineOwn({
           `: ${cancelled.plan.title}`,
         ],
       },
+      ...leftCommitParts(cancelled),
     ]);
   },
 });

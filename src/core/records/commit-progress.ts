@@ -30,6 +30,8 @@ export interface CommitProgress {
   readonly refreshed?: readonly string[];
   readonly syncs?: readonly AppSync[];
   readonly isSynced?: true;
+  /** With `isSynced`: an app is suspended and has not synced, but the cluster has the values already. */
+  readonly isSuspended?: true;
   /** The clean-up of the pull request and its branch, after the request has ended. */
   readonly cleanUp?: "begun" | "done";
 }

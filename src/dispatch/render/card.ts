@@ -19,6 +19,7 @@ import {
   voteParts,
 } from "../../changes/render/request.ts";
 import { calledText, remindButtons, reviewButtons } from "../../changes/render/review.ts";
+import { commitAgainButtons, leavesCommit, leftCommitParts } from "../../changes/render/stopped-commit.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import {
   type Button,
@@ -253,14 +254,23 @@ function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Pa
     ];
   }
   if (isOver(request) && undoCommand !== null && request.execution !== null) {
-    const plan: Button = { action: "run-command", label: "Plan the undo", value: undoCommand };
     const keep: readonly Button[] = mayStillUndo(request)
       ? [{ action: "cancel-request", label: "Keep the change", value }]
       : [];
-    return [{ kind: "buttons", buttons: [...undoButtons(request, undoCommand), ...keep, plan] }];
+    return [
+      {
+        kind: "buttons",
+        buttons: [...undoButtons(request, undoCommand), ...keep, ...endButtons(request, undoCommand)],
+      },
+    ];
   }
   return [];
 }
+
+const endButtons = (request: Request, undoCommand: string): readonly Button[] => [
+  ...commitAgainButtons(request),
+  { action: "run-command", label: leavesCommit(request) ? "Plan the revert" : "Plan the undo", value: undoCommand },
+];
 
 /** A request of its own, for whoever presses it. */
 function deletionButtons({ id }: Request, progress: Progress | null): readonly Button[] {
@@ -351,9 +361,13 @@ function startText({ plan, createdAt }: Request): Text {
 
 export function resultMessage(request: Request, undoCommand: string | null): Message {
   const text = [person(request.requester.userId), " ", code(request.id), " ", ...resultText(request)];
-  const parts: Part[] = [{ kind: "text", icon: stateIcons[request.state], text }, ...unusualStepParts(request)];
+  const parts: Part[] = [
+    { kind: "text", icon: stateIcons[request.state], text },
+    ...leftCommitParts(request),
+    ...unusualStepParts(request),
+  ];
   if (undoCommand !== null && request.execution !== null)
-    parts.push({ kind: "buttons", buttons: [{ action: "run-command", label: "Plan the undo", value: undoCommand }] });
+    parts.push({ kind: "buttons", buttons: endButtons(request, undoCommand) });
   return message(noticeOf(request), parts);
 }
 

@@ -1,5 +1,6 @@
 // Renders how far a request's commit has come: committed, merged, synced, rolled out and healthy.
 
+import { leftCommitParts } from "../../changes/render/stopped-commit.ts";
 import type { Part, Step, Text } from "../../core/messages/message.ts";
 import type { LinkedCommit } from "../../core/records/commit-progress.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
@@ -7,13 +8,16 @@ import { isOver, type Request } from "../../core/records/request.ts";
 const linkTo = ({ id, url }: LinkedCommit): Text => [{ kind: "link", url, text: id.slice(0, 7) }];
 
 export function commitStepParts(request: Request): readonly Part[] {
-  const { commit, pullRequest, landed, isSynced, cleanUp, sentAt } = request.execution?.commit ?? {};
+  const { commit, pullRequest, landed, isSynced, isSuspended, cleanUp, sentAt } = request.execution?.commit ?? {};
   if (commit === undefined) return [];
   const statusOf = (isDone: boolean, isBegun: boolean): Step["status"] => {
     if (isDone) return "done";
-    if (isOver(request)) return isBegun && request.state === "failed" ? "failed" : "skipped";
-    return isBegun ? "running" : "pending";
+    if (!isOver(request)) return isBegun ? "running" : "pending";
+    if (isBegun && request.state === "failed") return "failed";
+    return landed === undefined ? "skipped" : "pending";
   };
+  const following = (label: string, status: Step["status"]): Step =>
+    status === "pending" && isOver(request) ? { label, status, detail: ["no longer watched"] } : { label, status };
   const steps: Step[] = [{ label: "Committed", status: "done", detail: linkTo(commit) }];
   if (pullRequest !== undefined) {
     const link = { kind: "link", url: pullRequest.url, text: `pull request #${pullRequest.number}` } as const;
@@ -27,9 +31,10 @@ export function commitStepParts(request: Request): readonly Part[] {
     });
   }
   const isDone = request.state === "done";
+  const synced = isSuspended === true ? "Already in the cluster" : "Synced";
   steps.push(
-    { label: isSynced ? "Synced" : "Sync", status: statusOf(isSynced === true, landed !== undefined) },
-    { label: isDone ? "Rolled out and healthy" : "Rollout", status: statusOf(isDone, isSynced === true) },
+    following(isSynced ? synced : "Sync", statusOf(isSynced === true, landed !== undefined)),
+    following(isDone ? "Rolled out and healthy" : "Rollout", statusOf(isDone, isSynced === true)),
   );
-  return [{ kind: "steps", title: "From Git to the pods", steps }];
+  return [...leftCommitParts(request), { kind: "steps", title: "From Git to the pods", steps }];
 }

@@ -4,7 +4,7 @@ import { canonicalJson } from "../../../core/json/digest.ts";
 import { textAt } from "../../../core/json/json.ts";
 import { fullName } from "../../../core/kube/kube.ts";
 import type { GoalOutcome } from "../../../core/ports/clusters.ts";
-import type { LinkedCommit } from "../../../core/records/commit-progress.ts";
+import type { CommitProgress, LinkedCommit } from "../../../core/records/commit-progress.ts";
 import type { CommittedApp } from "../../../core/records/git.ts";
 import type { Request } from "../../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
@@ -31,6 +31,8 @@ interface Following {
   readonly readApp: ReadApp;
   /** What this process has rendered as approved: the commit, and the spec of each app that it syncs. */
   readonly rendered: Set<string>;
+  /** The apps that it does not wait for. */
+  readonly suspended: Set<CommittedApp>;
 }
 
 /** `aborted` says what it waits for. */
@@ -42,11 +44,14 @@ export async function awaitSync(acting: ExecutionContext, run: Run, signal: Abor
   const { landed, isSynced } = progressOf(await storedRequest(run));
   if (landed === undefined) return { kind: "aborted", says: "The commit is not in its branch." };
   const readApp = appReader(run, acting.clusters, landed.id);
-  const following = { acting, run, commit: landed, readApp, rendered: new Set(landed.isExact ? [landed.id] : []) };
+  const [rendered, suspended] = [new Set(landed.isExact ? [landed.id] : []), new Set<CommittedApp>()];
+  const following = { acting, run, commit: landed, readApp, rendered, suspended };
   for (const startedAt = clock.now(); isSynced !== true; ) {
     const request = await storedRequest(run);
+    suspended.clear();
     const look = await lookAtAll(following, request);
-    if (look === null && !isRefusal(await record(run, { progress: { isSynced: true }, says: "" }))) break;
+    const progress: CommitProgress = { isSynced: true, ...(suspended.size > 0 && { isSuspended: true }) };
+    if (look === null && !isRefusal(await record(run, { progress, says: "" }))) break;
     if (look?.kind === "failed") return look;
     if (look !== null) await showWait(run, request, look.says);
     await clock.wait(Math.min(maxPollMs, Math.max(minPollMs, (clock.now() - startedAt) / 10)), signal);
@@ -83,6 +88,11 @@ async function lookAtApp(following: Following, request: Request, planned: Commit
     return { kind: "failed", says: `Somebody deleted ${title} and created it again.` };
   if (request.plan.end !== undefined && !syncsByItself(object)) return resume(following, app);
   if (state.kind === "synced") return null;
+  // A suspended app reads nothing. The commit of a hot fix only brings Git to what the cluster has.
+  if (!planned.isSyncedByBot && !syncsByItself(object) && (await formatDifference(acting, request)) === null) {
+    following.suspended.add(planned);
+    return null;
+  }
   if (state.kind === "failed") return { kind: "failed", says: `The sync of ${title} failed. ${state.why}`.trim() };
   if (state.kind === "syncing") return waits(`Waiting for a sync of ${title} to end. ${state.why}`);
   if (!planned.isSyncedByBot || !isArgo(object)) await askToRefresh(acting, run, app);

@@ -28,7 +28,11 @@ export const followCommit: GoalWatcher<FeatureGoals["commit"]> = async (acting, 
   // The rollout that has ended may be that of somebody's later change.
   const difference = await formatDifference(acting, request);
   if (difference !== null) return { kind: "aborted", says: difference };
-  const synced = `Commit ${shortId(progressOf(merged).landed?.id ?? "")} is synced`;
+  const { landed, isSuspended } = progressOf(await storedRequest(run));
+  const where = isSuspended
+    ? `in ${run.change.branch}. The app is suspended, and the cluster has the values`
+    : "synced";
+  const synced = `Commit ${shortId(landed?.id ?? "")} is ${where}`;
   const typed = run.change.objects[0]?.after;
   const blocker = typed && goal.afterwards[0]?.kind === "present" ? rolloutBlocker(typed) : null;
   if (blocker !== null) return { kind: "aborted", says: `${synced}, but the pods don't run it. ${blocker}` };

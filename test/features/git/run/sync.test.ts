@@ -122,6 +122,11 @@ test("a commit that renders more than was approved gets no refresh, and fails ev
   assert.match(await manual.follow(), /^failed: .*renders more than was approved/);
 });
 
+test("nobody waits for a suspended app where the cluster has the values already", async (t) => {
+  const { follow, progress, argo } = await landed(t, { isSyncedByBot: false });
+  assert.deepEqual([await follow(), (await progress()).isSuspended, argo.patches], ["synced", true, []]);
+});
+
 test("a suspension of the request's own lasts until the app has read the commit", async (t) => {
   const { update, request, follow, changeApp, commit, argo } = await landed(t);
   await update({ plan: { ...request.plan, end: { changes: [] } as never } });

@@ -1,0 +1,42 @@
+// Says what becomes of the commit of a request that has ended early, and how to make one that is missing.
+
+import type { Button, Part } from "../../core/messages/message.ts";
+import { commitIn } from "../../core/records/git.ts";
+import { isOver, type Request } from "../../core/records/request.ts";
+import { visible } from "../../core/text/visible.ts";
+
+/** However the request ended, the apps still take the commit from the branch. */
+export const leavesCommit = (request: Request): boolean =>
+  isOver(request) && request.state !== "done" && request.execution?.commit?.landed !== undefined;
+
+export function leftCommitParts(request: Request): readonly Part[] {
+  const change = commitIn(request.plan.changes);
+  const { landed, isSynced } = request.execution?.commit ?? {};
+  if (change === undefined || landed === undefined || !leavesCommit(request)) return [];
+  const commit = `Commit ${landed.id.slice(0, 7)} is in ${change.branch}`;
+  const manual = change.apps.find(({ isSyncedByBot }) => isSyncedByBot)?.app.name;
+  // After a failure, an app may not try again by itself.
+  const unsynced =
+    manual === undefined && request.state !== "failed"
+      ? `${commit} and will still be deployed`
+      : `${commit}. The next sync${manual === undefined ? "" : ` of ${manual}`} deploys it`;
+  const text = isSynced
+    ? `${commit} and synced. It stays until it is reverted.`
+    : `${unsynced}, unless it is reverted.`;
+  return [{ kind: "text", icon: "warn", text: [visible(text)] }];
+}
+
+/** For `rollback --now` that has rolled the workload back, while Git still has the bad release. It makes a new request. */
+export function commitAgainButtons(request: Request): readonly Button[] {
+  const { id, plan, execution } = request;
+  const isRolledBack = execution?.steps.some(
+    ({ index, state }) => index === plan.changes.length - 2 && (state === "written" || state === "found-done"),
+  );
+  const isMissing = plan.end !== undefined && commitIn(plan.changes) !== undefined && !execution?.commit?.landed;
+  const isReplaced = request.says.startsWith("superseded");
+  if (!isOver(request) || !isRolledBack || !isMissing || isReplaced || plan.undo.kind !== "command") return [];
+  // The undo names the revision that was left, and a rollback gives its pods the next number.
+  const { target, to } = plan.undo.invocation.args;
+  const value = `rollback ${target} --to ${Number(to) + 1} because the commit of ${id} is missing`;
+  return [{ action: "run-command", label: "Try the commit again", style: "primary", value }];
+}

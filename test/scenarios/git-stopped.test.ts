@@ -1,0 +1,72 @@
+// Tests the cards of requests that stop halfway through Git, and a rollback that adds and removes fields.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { applicationOf, imageOf, manifestOf, manifestPath } from "../../demo/git/seed.ts";
+import { approve, requestAndComplete, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
+import { startCommitRuns } from "../support/commit-runs.ts";
+import { lineOf, pressLabel, waitForEphemeral } from "../support/incidents.ts";
+import { ana, ben } from "../support/test-env.ts";
+
+const withVariable = `${manifestOf("fields", "v1")}          env:\n            - name: MODE\n              value: "no"\n`;
+const env = await startCommitRuns({
+  delivery: "commit",
+  files: {
+    ...Object.fromEntries(["manual", "urgent"].map((name) => [manifestPath(name), manifestOf(name, "v1")])),
+    [manifestPath("fields")]: withVariable,
+  },
+  apps: [applicationOf("manual", "manual"), applicationOf("urgent", "automated"), applicationOf("fields", "automated")],
+});
+await env.start();
+const inGit = (name: string) => env.repository.read("main", manifestPath(name));
+
+test("Guarantee (git): A request that ends after its commit says that it will be deployed, and offers the revert", async () => {
+  const [run, before] = [await env.ask(), env.image()];
+  const letArgoGo = await env.holdArgo();
+  await run.approve();
+  await run.says(/Waiting for .* to sync/);
+  const stays = /Commit \w{7} is in main and will still be deployed/;
+  assert.match(await sendCommand(env, ana, `cancel ${run.id}`), stays);
+  assert.doesNotMatch(await run.says(stays), /skipped/i);
+  const press = () => pressLabel(env, ana, run.card, "Plan the revert");
+  const revert = await waitForEphemeral(env, ana, /Git is ahead of the cluster/, press);
+  assert.match(lineOf(revert), new RegExp(`Commit to main.*\\+ image: ${before}`, "s"));
+  letArgoGo();
+  await env.settled();
+  assert.equal(env.image(), run.image);
+});
+
+test("without automatic sync, the card names the app whose next sync deploys the commit", async () => {
+  const run = await env.ask("manual");
+  const letArgoGo = await env.holdArgo();
+  await run.approve();
+  await run.says(/Waiting for .* sync/);
+  await sendCommand(env, ana, `cancel ${run.id}`);
+  assert.doesNotMatch(await run.says(/is in main\. The next sync of manual deploys it.*Plan the revert/s), /skipped/i);
+  letArgoGo();
+});
+
+test("the commit of rollback --now can be tried again from its failed card", async () => {
+  env.release("urgent", "v2");
+  await env.settled("urgent");
+  const card = await requestChange(env, ana, "rollback marketing/urgent --now");
+  env.host.beforeNext("commit", () => env.release("urgent", "v3"));
+  await approve(env, ben, card);
+  await waitForCardText(env, card, /failed/);
+  assert.deepEqual([env.image("urgent"), inGit("urgent")], [imageOf("urgent", "v1"), manifestOf("urgent", "v3")]);
+  await pressLabel(env, ana, card, "Try the commit again");
+  const again = await env.card((one) => one.ts !== card.ts && /urgent.*by commit waits to be approved/.test(one.text));
+  await env.idle();
+  await approve(env, ben, again);
+  const done = await waitForCardText(env, again, /is done and verified/);
+  assert.match(done, /is in main\. The app is suspended, and the cluster has the values/);
+  assert.deepEqual([env.image("urgent"), inGit("urgent")], [imageOf("urgent", "v1"), manifestOf("urgent", "v1")]);
+  assert.doesNotMatch(done, /Try the commit again/);
+});
+
+test("a rollback commits a variable that the revision had, and removes a limit that it lacked", async () => {
+  const limited = `${manifestOf("fields", "v2")}          resources:\n            limits:\n              memory: 1Gi\n`;
+  env.repository.push("main", { [manifestPath("fields")]: limited });
+  await env.settled("fields");
+  assert.match(await requestAndComplete(env, ana, "rollback marketing/fields"), /by commit/);
+  assert.equal(inGit("fields"), withVariable);
+});
