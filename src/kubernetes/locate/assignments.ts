@@ -11,8 +11,6 @@ export interface Assignment {
   readonly value: Json | undefined;
 }
 
-export const isScalar = (value: Json | undefined): value is Scalar => value !== undefined && typeof value !== "object";
-
 export const isEmptyCollection = (value: Json | undefined): boolean =>
   typeof value === "object" && value !== null && Object.keys(value).length === 0;
 

@@ -2,9 +2,10 @@
 import { canonicalJson } from "../../core/json/digest.ts";
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
+import type { FieldStep } from "../../core/records/edit.ts";
 import { namesOf } from "../three-way-merge.ts";
 import { isEmptyCollection, withValue } from "./assignments.ts";
-import { type FieldStep, hasValue, isOptionalMap, pathToWrite, valueIn, type WantedField } from "./fields.ts";
+import { hasValue, isOptionalMap, pathToWrite, valueIn, type WantedField } from "./fields.ts";
 
 export function fieldsBetween(
   before: Json | undefined,

@@ -1,11 +1,10 @@
 // Reads the wanted fields in a rendered object, and says whether it has their values.
 import { at, type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
+import type { FieldStep } from "../../core/records/edit.ts";
+import { isScalar, valueAt } from "../edits.ts";
 import { quantity } from "../quantity.ts";
-import { isEmptyCollection, isScalar, type Path, withValue } from "./assignments.ts";
-
-/** A key of a map, or the item of a list that has this `name`, or an index. */
-export type FieldStep = string | { readonly name: string } | number;
+import { isEmptyCollection, type Path, withValue } from "./assignments.ts";
 
 export interface WantedField {
   readonly path: readonly FieldStep[];
@@ -46,7 +45,7 @@ export function pathToWrite(object: Json | undefined, steps: readonly FieldStep[
 }
 
 export const valueIn = (object: Json | undefined, { path }: Pick<WantedField, "path">): Json | undefined =>
-  at(object, ...pathIn(object, path));
+  valueAt(object, path);
 
 /** An empty one of these means the same as none. That is not true of `emptyDir` or a selector. */
 export const isOptionalMap = (key: FieldStep | undefined): boolean =>

@@ -1,7 +1,7 @@
 // Describes one field that must change, and rates how well a place's names fit it.
 import { type Json, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
-import { isScalar } from "./assignments.ts";
+import { isScalar } from "../edits.ts";
 import { pathToWrite, stepName, type Target, valueIn, type WantedField } from "./fields.ts";
 
 export interface Goal extends WantedField {

@@ -1,5 +1,7 @@
 // Finds the scalars that may give a field its present value, each with the assignments that would change it.
-import { type Assignment, isScalar, type Scalar } from "./assignments.ts";
+
+import { isScalar } from "../edits.ts";
+import type { Assignment, Scalar } from "./assignments.ts";
 import { fitOf, type Goal } from "./goal.ts";
 import { endsImage, type ImageKeys, imageAttempts, nameKey, newEnding, parseImage } from "./image.ts";
 import type { Leaf } from "./leaves.ts";

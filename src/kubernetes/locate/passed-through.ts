@@ -1,7 +1,9 @@
 // Finds the maps and lists among a chart's values that it may pass through to a field, such as `extraEnv` or `resources`.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
-import { type Assignment, isScalar, type Path } from "./assignments.ts";
-import { type FieldStep, pathToWrite, valueIn } from "./fields.ts";
+import type { FieldStep } from "../../core/records/edit.ts";
+import { isScalar } from "../edits.ts";
+import type { Assignment, Path } from "./assignments.ts";
+import { pathToWrite, valueIn } from "./fields.ts";
 import { fitOf, type Goal } from "./goal.ts";
 
 export interface ValuePlace extends Assignment {

@@ -2,7 +2,8 @@
 import type { ConfiguredPlace } from "../../../core/ports/git.ts";
 import type { RenderInput } from "../../../core/ports/rendering.ts";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
-import { type Assignment, isScalar, type Path } from "../../../kubernetes/locate/assignments.ts";
+import { isScalar } from "../../../kubernetes/edits.ts";
+import type { Assignment, Path } from "../../../kubernetes/locate/assignments.ts";
 import type { Rank } from "../../../kubernetes/locate/choose.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { parseImage } from "../../../kubernetes/locate/image.ts";

@@ -1,7 +1,7 @@
 // Lists the edits that may give a field its wanted value, narrowest first, or those at the configured place.
 import { textAt } from "../../../core/json/json.ts";
 import type { ConfiguredPlace } from "../../../core/ports/git.ts";
-import { isScalar } from "../../../kubernetes/locate/assignments.ts";
+import { isScalar } from "../../../kubernetes/edits.ts";
 import { byNarrowness } from "../../../kubernetes/locate/choose.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import { parseImage } from "../../../kubernetes/locate/image.ts";

@@ -3,7 +3,8 @@ import { isDeepStrictEqual } from "node:util";
 import { isJsonObject, type Json } from "../../../core/json/json.ts";
 import type { YamlList, YamlMap, YamlNode, YamlScalar } from "../../../core/ports/yaml-outline.ts";
 import type { Splice } from "../../../core/records/git.ts";
-import { type Assignment, below, isScalar } from "../../../kubernetes/locate/assignments.ts";
+import { isScalar } from "../../../kubernetes/edits.ts";
+import { type Assignment, below } from "../../../kubernetes/locate/assignments.ts";
 import {
   blockLines,
   byFirstStep,

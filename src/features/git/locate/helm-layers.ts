@@ -1,7 +1,8 @@
 // Lists the sets of Helm values that an app has, the one that wins first, and says which are the app's own.
 import { basename, dirname } from "node:path/posix";
 import type { YamlNode } from "../../../core/ports/yaml-outline.ts";
-import { type Assignment, assigned, below, isScalar, type Path } from "../../../kubernetes/locate/assignments.ts";
+import { isScalar } from "../../../kubernetes/edits.ts";
+import { type Assignment, assigned, below, type Path } from "../../../kubernetes/locate/assignments.ts";
 import type { Goal } from "../../../kubernetes/locate/goal.ts";
 import type { Layer } from "../../../kubernetes/locate/layers.ts";
 import { leavesOf } from "../../../kubernetes/locate/leaves.ts";

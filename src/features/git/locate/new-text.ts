@@ -1,7 +1,8 @@
 // Writes new YAML in the layout of the file that gets it.
 import type { Json } from "../../../core/json/json.ts";
 import type { Splice } from "../../../core/records/git.ts";
-import { type Assignment, isScalar, type Path } from "../../../kubernetes/locate/assignments.ts";
+import { isScalar } from "../../../kubernetes/edits.ts";
+import type { Assignment, Path } from "../../../kubernetes/locate/assignments.ts";
 import { scalarText } from "./scalar-text.ts";
 
 export interface Layout {

@@ -1,8 +1,8 @@
 // Walks the outline of a YAML document: its scalars with their paths, and the value at a path.
 import type { Json } from "../../../core/json/json.ts";
 import type { YamlNode, YamlScalar } from "../../../core/ports/yaml-outline.ts";
+import type { FieldStep } from "../../../core/records/edit.ts";
 import type { Path } from "../../../kubernetes/locate/assignments.ts";
-import type { FieldStep } from "../../../kubernetes/locate/fields.ts";
 
 export function childOf(node: YamlNode | undefined, step: FieldStep): YamlNode | undefined {
   if (node?.kind === "map") return node.entries.findLast(({ key }) => key === step)?.value;

@@ -1,7 +1,8 @@
 // Finds candidates in the patches of an app's own overlay, and writes a new patch where none of them will do.
 import { at, isJsonObject, type Json, listAt, mapAt, textAt } from "../../../core/json/json.ts";
+import type { FieldStep } from "../../../core/records/edit.ts";
 import { type Assignment, below, type Path } from "../../../kubernetes/locate/assignments.ts";
-import { type FieldStep, pathIn, stepName, valueIn } from "../../../kubernetes/locate/fields.ts";
+import { pathIn, stepName, valueIn } from "../../../kubernetes/locate/fields.ts";
 import { changesScalar, type Goal } from "../../../kubernetes/locate/goal.ts";
 import { leavesOf } from "../../../kubernetes/locate/leaves.ts";
 import type { Candidate, Input } from "./candidate.ts";
