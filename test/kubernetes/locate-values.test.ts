@@ -54,7 +54,7 @@ test("the values of a release get an image, a variable and resources, and lose t
   assert.match(String(await valuesFor(more, limit("1024Mi"))), /^already-so/);
 });
 
-test("Guarantee (helm): values are chosen for an edit only if their render differs by that edit and nothing else", async () => {
+test("Guarantee (git): values are chosen for an edit only if their render differs by that edit and nothing else", async () => {
   assert.match(
     String(await valuesFor({ worker: true }, variable("A", "b"))),
     /moreEnv also changes .* of Deployment worker/,

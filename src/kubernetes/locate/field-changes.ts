@@ -7,7 +7,7 @@ import { namesOf } from "../three-way-merge.ts";
 import { isEmptyCollection, withValue } from "./assignments.ts";
 import { hasValue, isOptionalMap, pathToWrite, valueIn, type WantedField } from "./fields.ts";
 
-export function fieldsBetween(
+function fieldsBetween(
   before: Json | undefined,
   after: Json | undefined,
   path: readonly FieldStep[],

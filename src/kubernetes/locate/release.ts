@@ -16,7 +16,7 @@ import { valuesReadBy } from "./passed-through.ts";
 import { checkRender, doesMore, type Failed, misses } from "./prove.ts";
 import { valuesCandidates } from "./values.ts";
 
-export interface ReleaseSearch extends Target {
+interface ReleaseSearch extends Target {
   /** The chart's. */
   readonly defaults: JsonObject;
   /** The user's. */
@@ -29,7 +29,7 @@ export interface ReleaseSearch extends Target {
   render(changes: readonly Assignment[]): Promise<readonly KubeObject[] | Refusal>;
 }
 
-export interface LocatedValues extends Pick<Comparison, "changed"> {
+interface LocatedValues extends Pick<Comparison, "changed"> {
   readonly changes: readonly Assignment[];
 }
 

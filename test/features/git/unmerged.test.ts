@@ -4,6 +4,7 @@ import { test } from "node:test";
 import { changedAtOf, type Request } from "../../../src/core/records/request.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { isBeingChecked } from "../../../src/dispatch/after-change/check.ts";
+import { commitStepParts } from "../../../src/dispatch/render/commit-steps.ts";
 import { pastChangesPort } from "../../../src/dispatch/request/past-changes.ts";
 import { runOf, type Subject } from "../../../src/features/git/run/run.ts";
 
@@ -24,6 +25,24 @@ test("Guarantee (git): A pull request counts as a change only from its merge on"
   };
   assert.deepEqual(await counts("proposed", {}), [false, null, 0]);
   assert.deepEqual(await counts("written", { landed: { at: 2 } }), [true, 2, 1]);
+});
+
+test("however a request ends after its merge, its card says what becomes of the commit, and calls no step skipped", () => {
+  const commit = { id: "abcdef012", url: "https://git.example.com/c" };
+  const shown = (state: string, progress: object) => {
+    const plan = { changes: [{ ...change, branch: "main", apps: [{ app: { name: "shop" }, isSyncedByBot: false }] }] };
+    const request = { state, endedAt: 1, plan, execution: { commit: { commit, ...progress } } };
+    return JSON.stringify(commitStepParts(request as unknown as Request));
+  };
+  for (const state of ["superseded", "unconfirmed", "unknown", "cancelled", "failed"]) {
+    const unsynced = shown(state, { landed: commit });
+    const synced = shown(state, { landed: commit, isSynced: true });
+    assert.match(unsynced, state === "failed" ? /main\. The next sync deploys it/ : /main and will still be deployed/);
+    assert.match(synced, /abcdef0 is in main and synced/);
+    assert.doesNotMatch(unsynced + synced, /skipped/);
+    assert.match(shown(state, {}), /^(?!.*is in main).*skipped/);
+  }
+  assert.doesNotMatch(shown("done", { landed: commit, isSynced: true }), /reverted|watched/);
 });
 
 test("Guarantee (git): A commit runs only on the server and in the repository that were approved", () => {

@@ -78,9 +78,14 @@ async function workloadInGit(renders: Renders, fields: readonly WantedField[]): 
     return found.length === 1 && found[0] !== undefined ? found[0] : notRendered(search, found.length);
   };
   const workload = await workloadOf(search.app);
-  if (isRefusal(workload) || !fields.some((field) => isInDefinition(search.app, goalOf(field, workload))))
-    return workload;
-  // The parent's files may be ahead of the app's definition in the cluster.
+  if (isRefusal(workload)) return workload;
+  // The parent's files may be ahead of the app's definition in the cluster, also by a value that they add.
+  const mayBeAhead = (field: WantedField) => {
+    const goal = goalOf(field, workload);
+    const isMissing = goal.kind === "other" && goal.current === undefined;
+    return isMissing || hasValue(workload, field) || isInDefinition(search.app, goal);
+  };
+  if (!fields.some(mayBeAhead)) return workload;
   const inGit = await appInGit(renders);
   return inGit === null ? workload : workloadOf(inGit);
 }

@@ -1,6 +1,6 @@
 // Layouts for Flux, after flux2-kustomize-helm-example and Flux's guides.
 import { parse } from "yaml";
-import { appOf, deployment, image, type Row, replicas, repoURL } from "../layout.ts";
+import { appOf, deployment, image, noVariable, type Row, replicas, repoURL, variable } from "../layout.ts";
 import { chart } from "./charts.ts";
 import { bases } from "./kustomize.ts";
 
@@ -55,6 +55,14 @@ const fromVariable = {
 const substituted = kustomization("web", "web", "  postBuild:\n    substitute:\n      VERSION: v1\n");
 
 export const fluxRows: readonly Row[] = [
+  {
+    name: "a new variable in the values of a HelmRelease",
+    ...inRoot(release(tagged), chart("chart", { more: "          env: {{ toJson .Values.env }}\n" })),
+    set: [variable("MODE", "007")],
+    undo: [noVariable("MODE")],
+    gives: { "cluster/web.yaml": ["+    env:", "+      - name: MODE", '+        value: "007"'] },
+    ...viaRoot,
+  },
   {
     name: "a Kustomization of a folder without a kustomization.yaml",
     files: { "web/app/web.yaml": deployment("web", "shop/web:v1") },
