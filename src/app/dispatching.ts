@@ -3,9 +3,12 @@
 import { randomBytes } from "node:crypto";
 import { auditView } from "../audit/view.ts";
 import { verbs } from "../commands/index.ts";
+import type { Config } from "../core/config/config.ts";
+import type { ClusterNames } from "../core/kube/access.ts";
+import type { Person } from "../core/person.ts";
 import type { Policy } from "../core/policy/policy.ts";
 import { isHalt } from "../core/records/halt.ts";
-import type { Refusal } from "../core/refusal.ts";
+import { isRefusal, type Refusal } from "../core/refusal.ts";
 import { ownSecretsOf } from "../core/secrets/own-secrets.ts";
 import { namingExpiredGroups } from "../dispatch/decide/expired-groups.ts";
 import { withDelegations } from "../dispatch/decide/with-delegations.ts";
@@ -16,6 +19,7 @@ import { followRenames, previewClusterChanges } from "../dispatch/renames/follow
 import { delegationThings, effectThings, freezeThings, haltThings } from "../dispatch/request/temporary.ts";
 import { peopleWithOnCall } from "../identity/on-call/on-call-people.ts";
 import { type OpenClusters, openClusters } from "../integrations/kubernetes/clusters.ts";
+import { clusterIdentityOf } from "../integrations/kubernetes/impersonate.ts";
 import { findCredentials } from "../integrations/secretlint/find.ts";
 import { slackIncidentChannels } from "../integrations/slack/channels/open.ts";
 import { permalink } from "../integrations/slack/workspace.ts";
@@ -27,7 +31,6 @@ import { openStatements } from "./approval-service.ts";
 import type { AppContext } from "./base.ts";
 import { changesFileStore } from "./changes-file.ts";
 import type { AcceptedClusters } from "./cluster-identities.ts";
-import { clusterNamesIn } from "./cluster-names.ts";
 import { type Dispatch, makeDispatch } from "./dispatch.ts";
 import { features } from "./features.ts";
 import type { OpenedIdentity } from "./identity.ts";
@@ -147,4 +150,17 @@ export async function openDispatch(
   await followRenames(dispatch.handling.deps);
   clusters.start();
   return { dispatch, clusters };
+}
+
+/**
+ * Gives a linked person's user and groups in a cluster as impersonation sends them, for use in role bindings. Null for
+ * a person who is not signed in, and if the cluster's configuration maps nobody.
+ */
+function clusterNamesIn(config: Config): (person: Person, cluster: string) => ClusterNames | null {
+  return (person, name) => {
+    const mapping = config.clusters.find((cluster) => cluster.name === name)?.impersonation;
+    if (person.link === undefined || mapping === undefined) return null;
+    const who = clusterIdentityOf(name, mapping, { kind: "person", person, role: null });
+    return who === null || isRefusal(who) ? null : { user: who.user, groups: who.groups };
+  };
 }

@@ -1,6 +1,6 @@
 // Keeps the last approved policy and settings in force, whatever the configuration file says.
 
-import { areSameParts, isSamePolicy } from "../config/approved-sections.ts";
+import { areSameParts, isSamePolicy, normalizeApprovedParts } from "../config/approved-sections.ts";
 import { lacksNewlyCovered } from "../config/earlier-parts.ts";
 import { isConfigErrors } from "../config/load.ts";
 import { type ConfigErrors, renderConfigErrors } from "../config/problem.ts";
@@ -8,16 +8,16 @@ import type { Config } from "../core/config/config.ts";
 import { acceptCommand } from "../core/files/accept-command.ts";
 import type { Digest } from "../core/json/digest.ts";
 import type { JsonObject } from "../core/json/json.ts";
-import { differingSections } from "../core/policy/policy-sections.ts";
+import { differingSections, startupSettingsOf } from "../core/policy/policy-sections.ts";
 import type { Log } from "../core/ports/log.ts";
 import type { PolicyFile, PolicyText } from "../core/ports/policy-file.ts";
 import type { Tx } from "../core/ports/store.ts";
 import { type Refusal, refuse } from "../core/refusal.ts";
 import { appendAudit } from "../dispatch/append-audit.ts";
 import { plainEvent } from "../dispatch/audit-events.ts";
+import { fieldDifferences } from "../kubernetes/diff.ts";
 import { acceptAtStart, type Starting } from "./accept-at-start.ts";
 import { configDifferences } from "./file-differs.ts";
-import { checkRestartNeeded } from "./needs-restart.ts";
 import {
   acceptLine,
   acceptText,
@@ -156,4 +156,27 @@ async function recordOffered(
     accept: `to apply it, type \`/ops policy apply because …\`; if nobody can approve it, run \`${acceptCommand(`policy ${acceptValue(of.offered)}`)}\``,
   };
   await appendAudit(tx, plainEvent("policy.offered", { actor: null, details }), settings.auditChannel);
+}
+
+const keysShown = 4;
+
+/**
+ * Refuses changes while accepted settings still need a restart: two issuers or two impersonation mappings can't apply
+ * at the same time.
+ */
+export function checkRestartNeeded(started: Config, accepted: Config): Refusal | null {
+  // Fast path: this runs before every change, and usually nothing has changed.
+  if (started.policy.digest === accepted.policy.digest) return null;
+  const keys = fieldDifferences(meant(started.policySource), meant(accepted.policySource)).map(({ path }) => path);
+  if (keys.length === 0) return null;
+  const more = keys.length > keysShown ? ` and ${keys.length - keysShown} more` : "";
+  return refuse(
+    "starting-anew",
+    `Changes are refused until the bot has restarted to apply new settings (${keys.slice(0, keysShown).join(", ")}${more}).`,
+    "It restarts by itself: try again in a few seconds. If it does not, its admin must restart it.",
+  );
+}
+
+function meant(source: JsonObject): JsonObject {
+  return startupSettingsOf(normalizeApprovedParts(source));
 }

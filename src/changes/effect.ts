@@ -2,7 +2,8 @@
 
 import { canonicalJson } from "../core/json/digest.ts";
 import { isJsonObject, type Json } from "../core/json/json.ts";
-import { membershipIn, namedGoal } from "../core/records/membership.ts";
+import type { HeldMembership } from "../core/records/access.ts";
+import { type MembershipTransition, membershipIn, namedGoal } from "../core/records/membership.ts";
 import type { EffectChange, Goal, PlannedChange } from "../core/records/plan.ts";
 import { isStatement } from "../core/records/statement.ts";
 import { visible } from "../core/text/visible.ts";
@@ -11,7 +12,6 @@ import { redactSide } from "../kubernetes/redact-diff.ts";
 import { textDiff } from "../kubernetes/text-diff.ts";
 import type { EffectView } from "./change-view.ts";
 import { briefValue, valueText } from "./format.ts";
-import { membershipView } from "./membership.ts";
 import { statementView } from "./statement.ts";
 
 /** The key of an outside system in `Identities`, next to those of the clusters. */
@@ -87,4 +87,37 @@ function linesOf(
 export function effectGoalContent(goal: Extract<Goal, { kind: "effect" }>, changes: readonly PlannedChange[]): Json {
   const membership = namedGoal(goal, changes);
   return membership === null ? { ...goal } : { ...membership, member: membership.member.id };
+}
+
+/**
+ * Describes a membership change in another system for cards, the policy and the digest. Digests and JSON output call it
+ * `kind: membership`.
+ */
+function membershipView(change: HeldMembership & MembershipTransition): EffectView {
+  const { target, role, member, before, after } = change;
+  const name = `membership of ${role} on ${target} for ${member.id}`;
+  const named = { kind: "membership", ...change, member: { ...member } } as const;
+  const sign = before === after ? "  keep" : after ? "+ add" : "- remove";
+  const line = `${sign} ${visible(member.name)} (${visible(member.id)}): member of ${visible(role)} on ${target}`;
+  const becomes = before === after ? "stays" : after ? "becomes" : "is no longer";
+  const says = `${member.name} ${becomes} a member of ${role} on ${target}.`;
+  return {
+    name,
+    exactName: name,
+    recorded: name,
+    lock: name,
+    typed: role,
+    holdsSecrets: false,
+    sends: `${after ? "add" : "remove"} ${name}`,
+    reached: `${member.name} is ${after ? "a" : "not a"} member of ${role} on ${target}`,
+    card: () => ({ kind: "lines", title: line, lines: [] }),
+    diff: () => `${line}\n`,
+    text: () => `${name}: ${before} → ${after}`,
+    json: () => named,
+    lines: () => [`is ${before} and becomes ${after}`],
+    call: () => null,
+    places: () => [{ cluster: target, environment: "", namespace: null, kind: "membership", name: role, labels: {} }],
+    content: () => ({ ...named, member: member.id }),
+    risks: () => [{ kind: "membership-change", level: "medium", says, object: "" }],
+  };
 }

@@ -1,16 +1,19 @@
 // `countersign plan`: prints the plan that the same command would make in Slack, on a terminal or in CI.
 
+import { explain } from "../approvals/policy/explain.ts";
+import { changeView } from "../changes/view.ts";
 import { verbs } from "../commands/index.ts";
+import { remarksOf } from "../core/records/plan.ts";
 import { isRefusal } from "../core/refusal.ts";
 import { redact, redactJson } from "../core/secrets/secrets.ts";
+import { visible } from "../core/text/visible.ts";
 import { parse } from "../dispatch/parse/parse.ts";
 import { quoted, takeOption, takeSwitch } from "./args.ts";
 import type { CliRun } from "./commands.ts";
 import { readInput } from "./input.ts";
 import { printRefusal } from "./output.ts";
-import { asPlanJson } from "./plan-json.ts";
-import { makePlan } from "./plan-make.ts";
-import { planLines } from "./plan-text.ts";
+import { asPlanJson, undoText } from "./plan-json.ts";
+import { type MadePlan, makePlan } from "./plan-make.ts";
 import { configFile, readConfig } from "./settings.ts";
 import { withPins } from "./store-pins.ts";
 
@@ -40,3 +43,23 @@ export const plan: CliRun = async (argv, env) => {
   );
   return made.decision.kind === "deny" ? 1 : 0;
 };
+
+/** Formats a plan as terminal text. */
+function planLines({ plan, decision, caveats }: MadePlan): string {
+  const lines = [
+    visible(plan.title),
+    "",
+    `digest   ${plan.digest}`,
+    `policy   ${decision.policy}`,
+    `undo     ${visible(undoText(plan))}`,
+    ...[...remarksOf(plan), ...caveats].map((note) => `note     ${visible(note)}`),
+    "",
+    ...explain(decision, { rules: "deciding" }).map(visible),
+    "",
+    ...plan.risks.map((risk) => `${risk.level.padEnd(6)} ${risk.kind}: ${visible(risk.says)}`),
+    ...(plan.risks.length === 0 ? ["no risk facts"] : []),
+    "",
+    ...plan.changes.map((change) => changeView(change).text()),
+  ];
+  return `${lines.join("\n").trimEnd()}\n`;
+}

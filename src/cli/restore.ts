@@ -2,13 +2,14 @@
 import { randomBytes } from "node:crypto";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { directoryCheckpointStore } from "../audit/checkpoint-store.ts";
 import { acceptCommand } from "../core/files/accept-command.ts";
 import { isRootInForeignDirectory } from "../core/files/foreign-directory.ts";
 import { parseOptions } from "../core/text/cli-options.ts";
 import { errorMessage } from "../core/text/error-message.ts";
 import { counted } from "../core/text/plural.ts";
 import { systemClock } from "../core/time/system-clock.ts";
-import { BackupRefused } from "../store/backup/format.ts";
+import { type Backup, BackupRefused } from "../store/backup/format.ts";
 import { readBackup } from "../store/backup/read.ts";
 import { replaceStore } from "../store/backup/replace.ts";
 import { replacementFrom } from "../store/backup/restored-rows.ts";
@@ -17,8 +18,8 @@ import { inspectDatabase } from "../store/postgres/inspect.ts";
 import { replaceStoreOn } from "../store/postgres/replace.ts";
 import { lockDirectory } from "../store/serve.ts";
 import { UsageError } from "./args.ts";
-import { addCheckpoints } from "./backup/checkpoints.ts";
-import { type Compared, checkAndCompare } from "./backup/compare.ts";
+import { BackupCheck, type Checked } from "./backup/check.ts";
+import { addCheckpoints, checkpointCursor, claimedSize, lacks } from "./backup/checkpoints.ts";
 import { requireOwnBackup } from "./backup/foreign.ts";
 import { openRereadable, type Rereadable } from "./backup/input.ts";
 import { keyProblems } from "./backup/keys.ts";
@@ -121,4 +122,29 @@ async function restoreCheckpoints(directory: string, compared: Compared, input: 
   const lost = signed - checked.header.entries;
   const old = `The checkpoints show that the log had at least ${counted(lost, "entry", "entries")} more than the backup.\n`;
   return `Added ${counted(added, "checkpoint", "checkpoints")} to ${directory}\n${lost > 0 ? old : ""}`;
+}
+
+interface Compared {
+  readonly checked: Checked;
+  /** An existing checkpoint is of other entries than the backup's, or of another key. */
+  readonly conflicts: boolean;
+  /** The backup has a checkpoint that the directory lacks. */
+  readonly isLacking: boolean;
+  /** The size of the largest existing checkpoint; 0 without any. */
+  readonly signed: number;
+}
+
+/** Verifies a backup, and compares its log with the checkpoints that an installation has already. */
+async function checkAndCompare({ header, items }: Backup, directory: string): Promise<Compared> {
+  const check = new BackupCheck(header);
+  const signed = claimedSize((await directoryCheckpointStore(directory).latest()) ?? "");
+  const existing = await checkpointCursor(directory);
+  let conflicts = false;
+  let isLacking = lacks(directory, header.checkpoint);
+  for await (const item of items) {
+    await check.take(item);
+    if (item.kind === "checkpoint") isLacking ||= lacks(directory, item.note);
+    while (!conflicts && existing.isDue(check.entries)) conflicts = !check.matches(await existing.take());
+  }
+  return { checked: check.end(), conflicts, isLacking, signed };
 }

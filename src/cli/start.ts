@@ -14,7 +14,6 @@ import { configFile, readConfig, readConfigFile, readDatabaseUrl, readSecrets } 
 import { settleSoon } from "./settle.ts";
 import { waitForStopSignal } from "./stop-signal.ts";
 import { overriddenKeys, pinOptions, withPinFlags, withPins } from "./store-pins.ts";
-import { faultExitCode, waitForUncaughtError } from "./uncaught-errors.ts";
 
 /** After a fault parts may hang for ever: the stop is tried this long. */
 const stopWithinMs = 10_000;
@@ -67,5 +66,32 @@ function reload(bot: Bot, log: Log): void {
 async function stopAfterFault(bot: Bot, log: Log): Promise<void> {
   await bot.stop().catch((error: unknown) => {
     log.error("the bot did not stop cleanly", { error: error instanceof Error ? error : undefined });
+  });
+}
+
+/**
+ * The exit status after an uncaught error (EX_SOFTWARE of sysexits). A stop or a closed Slack connection has another.
+ */
+const faultExitCode = 70;
+
+interface FaultSource {
+  on(event: "unhandledRejection" | "uncaughtException", heard: (reason: unknown) => void): unknown;
+}
+
+/**
+ * Resolves at the first uncaught error, and logs each with its own id. After this call such errors do not end the
+ * process: the caller must, since its state is unknown. A supervisor restarts it.
+ */
+function waitForUncaughtError(source: FaultSource, log: Log, newId: () => string): Promise<"fault"> {
+  return new Promise((resolve) => {
+    for (const event of ["unhandledRejection", "uncaughtException"] as const)
+      source.on(event, (reason) => {
+        log.error("uncaught error: the process exits", {
+          fault: newId(),
+          event,
+          error: reason instanceof Error ? reason : new Error(String(reason)),
+        });
+        resolve("fault");
+      });
   });
 }

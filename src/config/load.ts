@@ -2,15 +2,14 @@
 
 import type { Config, PolicyCheck, PolicyFacts } from "../core/config/config.ts";
 import type { Section } from "../core/config/settings.ts";
-import { at, type Json, type JsonObject, mapAt } from "../core/json/json.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt, textAt } from "../core/json/json.ts";
 import type { Refusal } from "../core/refusal.ts";
 import type { TraitsByVerb } from "../core/verbs/verb-traits.ts";
 import { withApprovedParts } from "./approved-sections.ts";
 import { crossSectionProblems } from "./cross-checks.ts";
 import { parseConfigText } from "./document.ts";
 import { completeApprovedParts } from "./earlier-parts.ts";
-import { problemsOutsidePlaceholders, withPlaceholders } from "./placeholders.ts";
-import { type ConfigErrors, errorsAt, errorText, type Problem } from "./problem.ts";
+import { type ConfigErrors, errorsAt, errorText, type Problem, pathText } from "./problem.ts";
 import { type RawConfig, type RunbookFiles, withRunbookFiles } from "./runbook-files.ts";
 import { configSchemaWith } from "./schema.ts";
 import { incidentProblems } from "./sections/incidents.ts";
@@ -155,4 +154,36 @@ export function policyFacts(config: Config, knownNames: KnownNames): PolicyFacts
     access: config.access,
     setsOnePersonMeets: at(config.policySource, "policy", "onePersonMeets") !== undefined,
   };
+}
+
+/**
+ * Replaces each rule that the schema refuses with a harmless one of the same name and index, so that the rest is
+ * checked and all errors appear at once. Returns null if something else is invalid too, because no further check is
+ * possible then.
+ */
+function withPlaceholders(value: Json, problems: readonly Problem[]): Json | null {
+  const faulty = new Set<number>();
+  for (const { path } of problems) {
+    const [policy, rules, index] = path;
+    if (policy !== "policy" || rules !== "rules" || typeof index !== "number") return null;
+    faulty.add(index);
+  }
+  if (!isJsonObject(value) || !isJsonObject(value.policy) || !Array.isArray(value.policy.rules)) return null;
+  const repaired = listAt(value.policy, "rules").map((rule, index) =>
+    faulty.has(index) ? placeholder(rule, index) : rule,
+  );
+  return { ...value, policy: { ...value.policy, rules: repaired } };
+}
+
+/** Returns the problems that are not about a replaced rule. */
+function problemsOutsidePlaceholders(problems: readonly Problem[], setAside: readonly Problem[]): readonly Problem[] {
+  const places = new Set(setAside.map(({ path }) => pathText(path.slice(0, 3))));
+  return problems.filter(({ path }) => !places.has(pathText(path.slice(0, 3))));
+}
+
+const namePattern = /^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$/;
+
+function placeholder(rule: Json, index: number): Json {
+  const given = textAt(rule, "name");
+  return { name: namePattern.test(given) ? given : `unnamed-${index + 1}`, allow: true };
 }

@@ -1,7 +1,7 @@
 // Tests which events belong to a workload: its own, and those of pods named after it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { ownedBy } from "../../src/commands/cluster/workloads/owned.ts";
+import { ownedBy } from "../../src/commands/cluster/workloads/events.ts";
 import { kind } from "../dispatch/clusters.ts";
 import { refTo } from "./make.ts";
 

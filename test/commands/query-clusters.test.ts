@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { costOf } from "../../src/commands/query-clusters/workers/cost.ts";
-import { verdictOn } from "../../src/commands/query-clusters/workers/verdict.ts";
+import { verdictOn } from "../../src/commands/query-clusters/workers/render.ts";
 
 const busy = { running: 4, queued: 8, longestWaitMs: 120_000, memoryBytes: 0, activeWorkers: null };
 

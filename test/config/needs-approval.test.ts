@@ -1,7 +1,7 @@
 // Tests which configuration changes need approval: those that affect who counts, with which rights and where.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { checkRestartNeeded } from "../../src/app/needs-restart.ts";
+import { checkRestartNeeded } from "../../src/app/policy.ts";
 import { checkPolicy } from "../../src/approvals/lint/check.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { partsNeedingApproval, withApprovedParts } from "../../src/config/approved-sections.ts";

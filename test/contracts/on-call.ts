@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Shift, ShiftSource } from "../../src/core/ports/on-call.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { shiftsAt } from "../../src/identity/on-call/shifts.ts";
+import { shiftsAt } from "../../src/identity/on-call/schedules.ts";
 
 /** Monday 5 January 2026, 09:00 in Berlin. */
 export const firstHandover = Date.UTC(2026, 0, 5, 8);

@@ -1,7 +1,7 @@
 // Tests that BullMQ's warning about Redis key eviction goes to the log, and that other INFO fields are unchanged.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { reportEviction } from "../../src/jobs/bullmq/eviction.ts";
+import { reportEviction } from "../../src/jobs/bullmq/redis.ts";
 
 const answer = (policy: string) =>
   `# Server\r\nredis_version:7.0.15\r\n# Memory\r\nmaxmemory:0\r\nmaxmemory_policy:${policy}\r\nused_memory:1\r\n`;

@@ -6,7 +6,7 @@ import { loadFake } from "../../demo/fakes/index.ts";
 import { scopeOf } from "../../src/core/config/covered-clusters.ts";
 import { hasEnded, listAlerts } from "../../src/features/incidents/record/alert-sources.ts";
 import { alertmanager } from "../../src/integrations/alertmanager/index.ts";
-import { alertSource } from "../../src/integrations/alertmanager/source.ts";
+import { alertSource } from "../../src/integrations/alertmanager/system.ts";
 import { alertStory, deliver, relaxedByAlerts, summaryOf } from "../support/alert-story.ts";
 import { cardOf, requestIn } from "../support/chat.ts";
 import { alertOn, lineOf, startIncidentTestEnv, waitForPost } from "../support/incidents.ts";

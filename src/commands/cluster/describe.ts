@@ -1,17 +1,16 @@
 // `describe`: shows one object as a summary or as YAML, with its recent events and without secret values.
 
 import { randomBytes } from "node:crypto";
-import { mapAt } from "../../core/json/json.ts";
+import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, type KubeObject } from "../../core/kube/kube.ts";
 import { folded } from "../../core/messages/folded.ts";
-import { code, message, type Part, type Piece } from "../../core/messages/message.ts";
+import { bold, code, message, type Part, type Piece } from "../../core/messages/message.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, target } from "../../core/verbs/params.ts";
 import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
 import { redactObject } from "../../kubernetes/redact.ts";
 import { yamlText } from "../../kubernetes/yaml-text.ts";
-import { conditionLines } from "./pages/conditions.ts";
 import { pageOf } from "./pages/index.ts";
 import { type Events, eventParts, eventTable, listEvents } from "./workloads/events.ts";
 
@@ -78,4 +77,27 @@ function withYaml(object: KubeObject, events: readonly Piece[], isAskedFor: bool
 function withoutManagers(object: KubeObject): KubeObject {
   const { managedFields: _fields, ...metadata } = mapAt(object, "metadata");
   return { ...object, metadata };
+}
+
+/** Conditions have no common polarity, so only well-known types are judged. */
+const goodWhenTrue = /^(?:\w*Ready|Available|Progressing|Healthy|Synced|PodScheduled|Established|Accepted|Programmed)$/;
+const badWhenTrue = /^(?:Failed|ReplicaFailure|Degraded|Stalled|InvalidSpec|\w+Error)$/;
+
+function isProblem(condition: Json): boolean {
+  const [type, status] = [textAt(condition, "type"), textAt(condition, "status")];
+  return status === "True" ? badWhenTrue.test(type) : goodWhenTrue.test(type);
+}
+
+/** Renders the conditions of an object of any kind, those that report a problem first. */
+function conditionLines(object: KubeObject): readonly Piece[] {
+  return listAt(object, "status", "conditions")
+    .filter((one) => textAt(one, "type") !== "")
+    .toSorted((a, b) => Number(isProblem(b)) - Number(isProblem(a)))
+    .map((one): Piece => {
+      const said = ["status", "reason", "message"].map((key) => textAt(one, key)).filter((text) => text !== "");
+      const type = bold(textAt(one, "type"));
+      return isProblem(one)
+        ? { kind: "text", icon: "warn", text: [type, `: ${said.join(" · ")}`] }
+        : { kind: "text", text: [type, `: ${said.slice(0, 2).join(" · ")}`] };
+    });
 }

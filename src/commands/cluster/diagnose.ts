@@ -2,6 +2,7 @@
 
 import { yieldToEventLoop } from "../../core/async/event-loop.ts";
 import { waitingFor } from "../../core/async/waiting.ts";
+import { listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { Attachment } from "../../core/messages/message.ts";
 import type { Picture } from "../../core/messages/picture.ts";
 import { plotFile } from "../../core/messages/plot-file.ts";
@@ -9,18 +10,20 @@ import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, scope, type Target } from "../../core/verbs/params.ts";
+import { momentAt } from "../../kubernetes/health/times.ts";
 import { clusterFor } from "../../kubernetes/live/cluster-scope.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import { linksTo, type Page, pagesAbout } from "../../kubernetes/live/related-pages.ts";
 import { signalsAbout } from "../../kubernetes/live/signals.ts";
+import { firstRevisionOf } from "../../kubernetes/revisions/undo-target.ts";
 import { applications, schedules } from "../../kubernetes/spark/application.ts";
 import type { Diagnosis } from "../diagnose/diagnose.ts";
+import type { Facts } from "../diagnose/facts.ts";
 import { causesForRequests } from "../diagnose/gather/causes-for-requests.ts";
 import { problemsForWatches } from "../diagnose/gather/problems-for-watches.ts";
 import { render } from "../diagnose/gather/render.ts";
 import { gatherAlone, gatherShared, judge } from "../diagnose/gather/shared-work.ts";
 import { withinPolicy } from "../diagnose/gather/within-policy.ts";
-import { momentsIn, releasesIn } from "../diagnose/moments.ts";
 
 export interface DiagnosisResult {
   readonly cluster: string;
@@ -109,3 +112,23 @@ export async function runDiagnosis(
 }
 
 const plotOf = (picture: Picture): Attachment => plotFile(picture, `The plot of ${picture.title} can't be drawn.`);
+
+type Moments = Picture["moments"];
+
+/** For a plot to mark, oldest first. The facts also hold the ReplicaSets of other workloads, which `owner` leaves out. */
+function releasesIn({ objects }: Pick<Facts, "objects">, owner?: string): Moments {
+  return objects
+    .filter(({ kind }) => kind === "ReplicaSet")
+    .filter((set) => owner === undefined || owner === textAt(listAt(set, "metadata", "ownerReferences")[0], "name"))
+    .flatMap((set) => {
+      const atMs = momentAt(set, "metadata", "creationTimestamp") ?? 0;
+      const revision = firstRevisionOf(mapAt(set, "metadata", "annotations"));
+      return revision === "" ? [] : [{ atMs, says: `release ${revision}` }];
+    })
+    .toSorted((a, b) => a.atMs - b.atMs);
+}
+
+/** The releases of the plotted workload. For another target, such as a Service, those of all that was read. */
+export function momentsIn(facts: Pick<Facts, "objects">, { fromMs, untilMs }: Picture, own: Moments = []): Moments {
+  return (own.length > 0 ? own : releasesIn(facts)).filter(({ atMs }) => atMs >= fromMs && atMs <= untilMs);
+}

@@ -2,17 +2,17 @@
 
 import { RE2JS } from "re2js";
 import { code, message, type Part } from "../../core/messages/message.ts";
-import { withGapsFirst } from "../../core/messages/partial-period.ts";
+import { onlyTheLast, withGapsFirst } from "../../core/messages/partial-period.ts";
 import type { LogText } from "../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { findLogError } from "../../core/text/log-error.ts";
 import { counted } from "../../core/text/plural.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
+import { formatDuration } from "../../core/time/duration.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { flag, flagOf, onOff, target, wholeNumber, withExample } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { defaultTail, type LiveLog, readLiveLog } from "./logs/live-log.ts";
-import { logGaps } from "./logs/log-gaps.ts";
 import { readStoredLog } from "./logs/stored-log.ts";
 
 const sinceParam = { usage: "DURATION", summary: "how far back, for example 15m" };
@@ -144,4 +144,20 @@ function matching(text: string, pattern: string | undefined): readonly string[] 
       "Plain words always work. Put a backslash before . ( [ * + ?",
     );
   }
+}
+
+interface Read extends Pick<LiveLog, "log" | "startedAt"> {
+  readonly now: number;
+  /** Numbers of lines: those that were read, those that match, and those in the answer. */
+  readonly counts: { readonly read: number; readonly matching: number; readonly shown: number };
+}
+
+/** Says why the answer of `logs --since` covers less than the period that was asked for. */
+export function logGaps({ log, startedAt, now, counts }: Read, askedMs: number | undefined): readonly string[] {
+  if (askedMs === undefined) return [];
+  const less = `This covers less than the ${formatDuration(askedMs)} asked for`;
+  if (counts.shown < counts.matching) return [`${less}: only the last ${counted(counts.shown, "line")} fit.`];
+  if (log.more) return [`${less}: only the last ${counted(counts.read, "line")} could be read.`];
+  if (startedAt === undefined || startedAt <= now - askedMs) return [];
+  return [`This covers ${onlyTheLast(now - startedAt, askedMs)}: the container started then.`];
 }

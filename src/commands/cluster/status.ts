@@ -1,15 +1,17 @@
 // `status`: shows the health of all clusters, one cluster, a namespace or a workload.
+import { componentCatalog } from "../../core/components.ts";
+import { bold, type Message, type Part, time } from "../../core/messages/message.ts";
 import type { Cluster, Clusters, OverviewScope } from "../../core/ports/clusters.ts";
 import type { ComponentHealth } from "../../core/ports/health.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import { scope, type Target } from "../../core/verbs/params.ts";
 import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
 import { expiriesToShow, withExpiries } from "./workloads/expiries.ts";
-import { withOutageWarnings } from "./workloads/outage-warnings.ts";
 import { type ClusterStatus, render } from "./workloads/status-message.ts";
 import { type Completed, completed, completedNow } from "./workloads/status-unwatched.ts";
 import { workloads } from "./workloads/workloads.ts";
@@ -129,4 +131,24 @@ function scopeOf(target: Target): OverviewScope {
     case "everything":
       return { kind: "cluster" };
   }
+}
+
+/**
+ * Adds a warning to an answer for each component of the bot that is unavailable. Returns the same message object if all
+ * components work.
+ */
+function withOutageWarnings(answer: Message, parts: readonly ComponentHealth[]): Message {
+  const away = parts.filter((part) => part.says !== null);
+  if (away.length === 0) return answer;
+  const summary = away.map((part) => `${part.title} ${componentCatalog[part.kind].state}.`).join(" ");
+  return {
+    ...answer,
+    summary: `${summary} ${answer.summary}`,
+    parts: [...away.map(lineOf), { kind: "line" }, ...answer.parts],
+  };
+}
+
+function lineOf({ kind, title, since, says }: ComponentHealth): Part {
+  const text = [bold(title), ` ${componentCatalog[kind].state} since `, time(since), ". ", ...sentence(says ?? "")];
+  return { kind: "text", icon: "warn", text };
 }

@@ -3,7 +3,7 @@
 import { waitingFor } from "../../core/async/waiting.ts";
 import { formatServer, mixedWarning, viewOf } from "../../core/config/cluster-scope.ts";
 import { withGapsFirst } from "../../core/messages/partial-period.ts";
-import type { TraceServer } from "../../core/ports/systems.ts";
+import type { Systems, TraceServer } from "../../core/ports/systems.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { dayMs, hourMs } from "../../core/time/duration.ts";
@@ -14,8 +14,8 @@ import { flag, flagOf, withExample, word } from "../../core/verbs/params.ts";
 import { readDuration } from "../../core/verbs/read-args.ts";
 import { checkLogAccess, clustersOf } from "./logs/log-server.ts";
 import { emptyStartGap, startOf } from "./logs/period-start.ts";
+import { serverFor } from "./logs/server-for.ts";
 import { tracesMessage } from "./logs/trace-answer.ts";
-import { traceServerFor } from "./logs/trace-server.ts";
 
 const since = { usage: "DURATION", summary: "how far to look back, 1h by default" };
 const defaultSinceMs = hourMs;
@@ -114,4 +114,25 @@ function readSince(text: string): number | Refusal {
   const ms = readDuration(text);
   if (isRefusal(ms) || (ms > 0 && ms <= maxSinceMs)) return ms;
   return refuse("bad-argument", `“${text}” can't be shown.`, "Give a time up to 30d.");
+}
+
+interface Asked {
+  readonly cluster?: string | null | undefined;
+  /** Selects a server by its name alone. */
+  readonly instance?: string | undefined;
+  /** Selects a type of system, or a server by its name. */
+  readonly system?: string | undefined;
+}
+
+/** Chooses which configured trace server a command should ask. */
+function traceServerFor(
+  systems: Pick<Systems, "traces">,
+  { cluster = null, instance, system }: Asked,
+): TraceServer | Refusal {
+  const all = systems.traces();
+  const ofSort = all.filter((one) => one.system === system);
+  const sort = { title: "trace system", known: "jaeger, zipkin or tempo" };
+  return ofSort.length > 0
+    ? serverFor(ofSort, { cluster, named: instance }, sort)
+    : serverFor(all, { cluster, named: system ?? instance }, sort);
 }

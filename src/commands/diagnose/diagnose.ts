@@ -3,14 +3,14 @@
 import { formatRolloutState, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { earliest } from "../../kubernetes/health/times.ts";
 import { workloadState } from "../../kubernetes/health/workload-status.ts";
-import { type Affected, affectedBy } from "./affected.ts";
+import { workloadOf } from "../../kubernetes/pod-workload.ts";
 import { causes as known } from "./causes/index.ts";
 import { withConsequence } from "./consequence.ts";
 import { isArgoRollout } from "./custom.ts";
 import type { Facts } from "./facts.ts";
 import type { Finding } from "./finding.ts";
 import { type Harm, harmsOf, isRecovering } from "./health.ts";
-import { keyOf } from "./named.ts";
+import { keyOf, type Named } from "./named.ts";
 import { isPastable } from "./pastable.ts";
 import { type Ranked, ranked, reachOf } from "./rank.ts";
 import { isAbout } from "./target.ts";
@@ -124,3 +124,32 @@ function counted({ objects }: Facts): Readonly<Record<string, number>> {
     [...new Set(kinds)].sort().map((kind) => [kind, kinds.filter((one) => one === kind).length]),
   );
 }
+
+interface Affected {
+  /** The object to fix. A pod's workload stands for the pod. */
+  readonly subject: Named;
+  /** Also pods without a controller. */
+  readonly workloads: readonly Named[];
+  readonly entrances: readonly Named[];
+}
+
+const workloadKinds = ["Pod", "Deployment", "StatefulSet", "DaemonSet", "Rollout", "ReplicaSet"];
+const entranceKinds = /^(?:Service|Ingress|\w+Route)$/;
+
+/** Lists the workloads and entrances that a root cause takes down, with names that outlast their pods. */
+function affectedBy(world: World, root: Ranked): Affected {
+  const lasting = (named: Named): Named => {
+    const pod = named.kind === "Pod" ? world.get(named) : undefined;
+    const [kind = "", name] = pod === undefined ? [] : workloadOf(pod).split("/");
+    return name === undefined ? named : { kind, namespace: named.namespace, name };
+  };
+  const harmed = [root, ...root.explains].flatMap((one) => one.harmed);
+  return {
+    subject: lasting(root.object),
+    workloads: unique(harmed.filter(({ kind }) => workloadKinds.includes(kind)).map(lasting)),
+    entrances: unique(root.explains.map(({ object }) => object).filter(({ kind }) => entranceKinds.test(kind))),
+  };
+}
+
+const unique = (all: readonly Named[]): readonly Named[] =>
+  [...new Map(all.map((one) => [keyOf(one), one]))].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, one]) => one);

@@ -8,8 +8,21 @@ import { severities } from "../../core/records/incident-status.ts";
 import { prefixProblemPaths, uniqueNames } from "../checks.ts";
 import { channel, clock, isRealZone, name, weekdayList, zone } from "../kinds.ts";
 import { unlessKnown } from "../suggestion.ts";
-import { drills } from "./drills.ts";
 import { tracker } from "./tracker.ts";
+
+const drillLengthPattern = "^[1-9][0-9]{0,2}(h([0-9]{1,3}m)?|m)([0-9]{1,3}s)?$";
+const drillLength = (says: string, usual: string) => s.duration(says, { default: usual, pattern: drillLengthPattern });
+
+const drills = s.optional("Drills. Nobody can start one until a rule names `drill start`.", {
+  defaultFor: drillLength("How long a drill lasts when the command names no duration.", "30m"),
+  maxFor: drillLength("The longest drill.", "2h"),
+  targets: s.optional("Times from the start of a drill.", {
+    acknowledge: s.duration("Until somebody leads.", { default: "5m" }),
+    diagnose: s.duration("Until somebody requests a change of the service.", { default: "10m" }),
+    mitigate: s.duration("Until somebody has ended the fault.", { default: "15m" }),
+    recover: s.duration("Until the pods are ready after that.", { default: "20m" }),
+  }),
+});
 
 const severity = s.choice(severities);
 const atLeastAMinute = "^[1-9][0-9]{0,3}(d([0-9]{1,4}h)?([0-9]{1,4}m)?|h([0-9]{1,4}m)?|m)([0-9]{1,4}s)?$";

@@ -1,12 +1,22 @@
 // Handles the messages and files that Slack refuses for good, so that none is lost in silence.
 
+import { personName, type Span } from "../../core/messages/message.ts";
+import { notice } from "../../core/messages/notice.ts";
 import { TryLater } from "../../core/ports/incident-channels.ts";
-import { StoreUnavailable } from "../../core/ports/store.ts";
-import type { OutboxListener, OutboxRow } from "../../core/records/outbox.ts";
+import { StoreUnavailable, type Tx } from "../../core/ports/store.ts";
+import {
+  filesAsTextKey,
+  type OutboxListener,
+  type OutboxRow,
+  postTo,
+  type RefusedFile,
+} from "../../core/records/outbox.ts";
+import { isRefusal } from "../../core/refusal.ts";
+import { hourMs } from "../../core/time/duration.ts";
 import type { Deps } from "../deps.ts";
-import { replaceFile } from "./file.ts";
+import { isFirst } from "../once.ts";
+import { storeWithCard } from "../request/direct-cards.ts";
 import { forward } from "./forward.ts";
-import { notifyAdmins } from "./notify-admins.ts";
 
 export function outboxListener(deps: Deps): OutboxListener {
   return {
@@ -44,4 +54,53 @@ async function reroute(deps: Deps, row: OutboxRow, reason: string): Promise<void
     forward(deps, tx, { row, reason, incident: incident === undefined ? null : await tx.incidents.get(incident) }),
   );
   await notifyAdmins(deps, row, reason);
+}
+
+/**
+ * Replaces a file that Slack refuses: a card's diff moves into the approval form, other files are posted as text. It
+ * runs before the card counts as posted, so no form opens without the diff.
+ */
+async function replaceFile(deps: Deps, tx: Tx, row: OutboxRow, { name, asText }: RefusedFile): Promise<void> {
+  const request = row.lane === "card" && row.request !== null ? await tx.requests.get(row.request) : null;
+  if (request?.state === "planned" || request?.state === "pending") {
+    if (request.diffInForm !== true)
+      await storeWithCard(deps, tx, { ...request, diffInForm: true, revision: request.revision + 1 });
+    return;
+  }
+  // Each update of a living message brings its files again.
+  if (!(await isFirst(tx, `file:${row.key}:${name}`, deps.clock))) return;
+  const { channelId, thread, ephemeralTo } = row.to;
+  const to =
+    ephemeralTo === undefined
+      ? { channelId, thread: thread ?? { key: row.key } }
+      : { channelId: ephemeralTo, thread: null };
+  for (const said of asText) await tx.outbox.put({ ...postTo(channelId, filesAsTextKey(row.key), said), to });
+}
+
+/** One notice per channel in this time. That also ends the loop if every admin channel refuses. */
+const quietMs = hourMs;
+
+/** Notifies the bot's admins that Slack refuses messages. The notice names channel and reason, never the content. */
+async function notifyAdmins(deps: Deps, row: OutboxRow, reason: string): Promise<void> {
+  const { channelId } = row.to;
+  const channels = await adminChannels(deps);
+  const to = channels[(channels.indexOf(channelId) + 1) % channels.length];
+  if (to === undefined || to === channelId) return;
+  const place: Span = /^[UW]/.test(channelId) ? personName(channelId) : { kind: "channel", channelId };
+  const said = notice("warn", [
+    "The bot could not post a message to ",
+    place,
+    ` (${reason}). For the next hour, further ones are only logged and counted.`,
+  ]);
+  await deps.store.transact(async (tx) => {
+    if (await tx.seen.mark(`dropped:${channelId}`, deps.clock.now() + quietMs))
+      await tx.outbox.put(postTo(to, `dropped:${row.id}`, said));
+  });
+}
+
+/** The first channel gets the notices about all others. A notice about one of these goes to the next. */
+async function adminChannels({ config, channels, channelId }: Deps): Promise<readonly string[]> {
+  const { notifyChannel } = config.operations;
+  const own = notifyChannel === null ? null : await channelId(notifyChannel).catch(() => null);
+  return [...new Set([...(own === null || isRefusal(own) ? [] : [own]), channels.audit, channels.approvals])];
 }

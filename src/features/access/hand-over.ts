@@ -9,7 +9,6 @@ import type { Grant } from "../../core/records/access.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../../dispatch/append-audit.ts";
 import type { Deps } from "../../dispatch/deps.ts";
-import { kubeconfigText } from "./model/kubeconfig.ts";
 import { changeGrantIn, grantEvent } from "./store-grant.ts";
 
 /**
@@ -83,4 +82,34 @@ function noToken({ id }: Grant): Refusal {
 function locationOf(grant: Grant): { readonly cluster: string; readonly namespace: string | null } {
   const binding = grant.objects.at(-1);
   return { cluster: binding?.cluster ?? "", namespace: binding?.namespace ?? null };
+}
+
+/**
+ * Builds a kubeconfig for one cluster and one token. The output is JSON, which kubectl reads as YAML. The result
+ * contains the token. Give it only to the grant's holder.
+ */
+function kubeconfigText(of: {
+  readonly grant: string;
+  readonly cluster: string;
+  readonly namespace: string | null;
+  readonly issued: IssuedToken;
+}): string {
+  const { grant, cluster, namespace, issued } = of;
+  const authority = issued.certificateAuthority;
+  const ca =
+    authority === null ? {} : { "certificate-authority-data": Buffer.from(authority, "utf8").toString("base64") };
+  const { tlsServerName, proxyUrl } = issued;
+  const ways = {
+    ...(tlsServerName === undefined ? {} : { "tls-server-name": tlsServerName }),
+    ...(proxyUrl === undefined ? {} : { "proxy-url": proxyUrl }),
+  };
+  const config = {
+    apiVersion: "v1",
+    kind: "Config",
+    clusters: [{ name: cluster, cluster: { server: issued.server, ...ca, ...ways } }],
+    users: [{ name: grant, user: { token: issued.token } }],
+    contexts: [{ name: grant, context: { cluster, user: grant, ...(namespace === null ? {} : { namespace }) } }],
+    "current-context": grant,
+  };
+  return `${JSON.stringify(config, null, 2)}\n`;
 }

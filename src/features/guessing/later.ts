@@ -4,13 +4,12 @@ import { dayMs } from "../../core/time/duration.ts";
 import { shownAt } from "../../core/time/zone.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import { hasValidArgs } from "../../dispatch/parse/positional-args.ts";
-import type { Timed } from "../../dispatch/parse/times.ts";
+import { type Timed, zonePattern } from "../../dispatch/parse/times.ts";
 import { placeholderOf } from "../../dispatch/parse/usage.ts";
 import { textOf } from "./names/asking.ts";
 import { limitFlag } from "./phrases/ranges.ts";
 import { type Here, type ScheduleTime, scheduleTimes, timeOf } from "./phrases/schedule-time.ts";
 import { quoted } from "./reply.ts";
-import { unknownZone } from "./unknown-zone.ts";
 
 export interface Wanted {
   readonly parsed: Parsed;
@@ -108,4 +107,34 @@ function later(
   const ends = isFar ? [`--ends ${first.slice(0, 10)}`] : [];
   const last = [...ends, ...flags, ...(dryRun ? ["--dry-run"] : []), ...(reason === null ? [] : [`because ${reason}`])];
   return [`schedule "${command}" ${when}`, ...last].join(" ");
+}
+
+const zoneInTime = new RegExp(String.raw`(?<= )${zonePattern}(?![\w/])`, "i");
+
+/** Only examples: an abbreviation can stand for several zones. */
+const zoneExamples: readonly (readonly [RegExp, string])[] = [
+  [/^(?:p[sd]?t|pacific)\b/i, "America/Los_Angeles"],
+  [/^(?:e[sd]?t|eastern)\b/i, "America/New_York"],
+  [/^jst/i, "Asia/Tokyo"],
+];
+
+/** Says so when a time would be understood but for its zone, and how to write one. */
+function unknownZone(time: string, here: Here): { readonly why: string; readonly notes: readonly string[] } | null {
+  const [said] = zoneInTime.exec(time) ?? [];
+  if (said === undefined || /^(?:utc|gmt)$|\/|^(?:some|any|this|next) /i.test(said)) return null;
+  if (scheduleTimes(time, here).length > 0) return null;
+  const city = `/${said
+    .toLowerCase()
+    .replaceAll(/^in | time$/g, "")
+    .replaceAll(" ", "_")}`;
+  const example =
+    Intl.supportedValuesOf("timeZone").find((zone) => zone.toLowerCase().endsWith(city)) ??
+    zoneExamples.find(([words]) => words.test(said))?.[1] ??
+    "Europe/Berlin";
+  return {
+    why: `The bot can't tell which time zone ${quoted([said])} is`,
+    notes: [
+      `Write the zone as Area/City, such as ${example}, or as UTC. Without one, it is that of your Slack profile.`,
+    ],
+  };
 }

@@ -3,6 +3,7 @@
 import { jobIdParts } from "../../core/ids.ts";
 import { TryLater } from "../../core/ports/incident-channels.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
+import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { archivePublicChannel } from "./archive-public.ts";
 import {
@@ -21,7 +22,6 @@ import { syncTicket } from "./follow-ups/ticket.ts";
 import { measureImpact } from "./measure-impact.ts";
 import type { IncidentTask } from "./model/tasks.ts";
 import { postAlertPlot } from "./plot.ts";
-import { withReadLimit } from "./read-limit.ts";
 import type { BoundTask } from "./record/bound.ts";
 import { fillCanvas } from "./reports/canvas.ts";
 import { postReport } from "./reports/post.ts";
@@ -63,4 +63,27 @@ export async function incidentJob(handling: CommandDeps, job: Job): ReturnType<T
     if (error instanceof TryLater) return { againAt: clock.now() + error.afterMs };
     throw error;
   }
+}
+
+const running = new WeakMap<Deps, { count: number }>();
+
+/**
+ * Limits how many incident tasks read clusters and outside systems at once. Those may hang, so one worker stays free
+ * for channels and escalation.
+ */
+function withReadLimit(handler: TaskHandler): TaskHandler {
+  return async (handling, incident, job) => {
+    const { deps } = handling;
+    const reads = running.get(deps) ?? { count: 0 };
+    running.set(deps, reads);
+    // Spread over two seconds, so that those who wait do not all return at once.
+    if (reads.count >= Math.max(1, deps.config.jobs.limits.people - 1))
+      return { againAt: deps.clock.now() + 200 + 8 * (deps.random(1)[0] ?? 0) };
+    reads.count += 1;
+    try {
+      return await handler(handling, incident, job);
+    } finally {
+      reads.count -= 1;
+    }
+  };
 }

@@ -1,6 +1,7 @@
 // Reads a dataset's validations from their Jobs with one person's rights, and stores them for later.
 
 import { listAt, textAt } from "../../core/json/json.ts";
+import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import { maxValidations, type Validation } from "../../core/records/quality.ts";
@@ -9,8 +10,8 @@ import type { Deps } from "../../dispatch/deps.ts";
 import { jobStatus } from "../../kubernetes/job-status.ts";
 import { type Listed, listerOf } from "../../kubernetes/live/list.ts";
 import { clusterOf } from "../../kubernetes/live/live.ts";
-import { historyOf, mergeValidations, storeValidations } from "./history.ts";
 import { formatOf, shortName } from "./model/dataset.ts";
+import { hasPassed } from "./model/gate.ts";
 import type { Dataset, Datasets, Validations } from "./model/port.ts";
 import { createdAt, readJob } from "./model/read-job.ts";
 import { checkMayReadLogs, type LogRules, logRulesOf } from "./rights.ts";
@@ -86,4 +87,39 @@ async function jobsOf(cluster: Cluster, { ref }: Dataset): Promise<Listed["items
   return items
     .filter(({ object }) => listAt(object, "metadata", "ownerReferences").some((one) => textAt(one, "uid") === ref.uid))
     .toSorted((a, b) => createdAt(b.object) - createdAt(a.object));
+}
+
+/** By uid: a CronJob that takes over a name does not take over what passed. */
+const idOf = ({ cluster, uid }: ObjectRef): string => `dataset ${cluster} ${uid}`;
+
+/** Newest first. Kubernetes counts in seconds: of two from the same second, the one that did not pass counts. */
+export function mergeValidations(stored: readonly Validation[], fresh: readonly Validation[]): readonly Validation[] {
+  return [...new Map([...fresh, ...stored].map((one) => [one.jobUid, one])).values()]
+    .sort((a, b) => b.at - a.at || Number(hasPassed(a)) - Number(hasPassed(b)))
+    .slice(0, maxValidations);
+}
+
+async function historyOf({ store }: Pick<Deps, "store">, dataset: ObjectRef): Promise<readonly Validation[]> {
+  return (await store.quality.get(idOf(dataset)))?.validations ?? [];
+}
+
+/**
+ * Stored results outlive their Jobs. The caller gets an answer even when the database can't be written: the Jobs are
+ * read again next time.
+ */
+async function storeValidations(
+  { store, clock, log }: Pick<Deps, "store" | "clock" | "log">,
+  dataset: ObjectRef,
+  fresh: readonly Validation[],
+): Promise<void> {
+  if (fresh.length === 0) return;
+  const id = idOf(dataset);
+  try {
+    await store.transact(async (tx) => {
+      const validations = mergeValidations((await tx.quality.get(id))?.validations ?? [], fresh);
+      await tx.quality.put({ id, at: clock.now(), validations });
+    });
+  } catch (error) {
+    log.error("validations could not be kept", { error: error instanceof Error ? error : undefined });
+  }
 }

@@ -2,12 +2,11 @@
 
 import type { Clock } from "../../core/ports/clock.ts";
 import type { Log } from "../../core/ports/log.ts";
-import type { OnCall, Shift, ShiftSource } from "../../core/ports/on-call.ts";
+import type { OnCall, OnCallShifts, Shift, ShiftSource } from "../../core/ports/on-call.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { nearest } from "../../core/text/nearest.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
-import { shiftsAt } from "./shifts.ts";
 
 export interface Schedule {
   readonly name: string;
@@ -102,4 +101,32 @@ function noSuchSchedule(name: string, names: readonly string[]): Refusal {
       ? `Did you mean ${orCommands(near.map((one) => `oncall ${one}`))}?`
       : `Schedules are ${names.join(", ")}.`;
   return refuse("no-such-schedule", `There is no on-call schedule “${name}”.`, hint, choices);
+}
+
+/**
+ * Finds in a list of shifts who is on call now and who begins next. Pure. Merges one person's overlapping or adjacent
+ * shifts, so that the end is the real one.
+ */
+export function shiftsAt(shifts: readonly Shift[], at: number): OnCallShifts {
+  const whole = joined(shifts);
+  const now = whole.filter((shift) => shift.from <= at && at < shift.until);
+  const later = whole.filter((shift) => shift.from > at);
+  const soonest = Math.min(...later.map((shift) => shift.from));
+  return { now, next: later.filter((shift) => shift.from === soonest) };
+}
+
+function joined(shifts: readonly Shift[]): readonly Shift[] {
+  const people = Map.groupBy(shifts, (shift) => shift.userId ?? `: ${shift.label}`);
+  return [...people.values()].flatMap(joinedOfOne).sort((a, b) => a.from - b.from || (a.label < b.label ? -1 : 1));
+}
+
+function joinedOfOne(shifts: readonly Shift[]): readonly Shift[] {
+  const whole: Shift[] = [];
+  for (const shift of [...shifts].sort((a, b) => a.from - b.from)) {
+    if (shift.until <= shift.from) continue;
+    const last = whole.at(-1);
+    if (last === undefined || shift.from > last.until) whole.push(shift);
+    else whole[whole.length - 1] = { ...last, until: Math.max(last.until, shift.until) };
+  }
+  return whole;
 }

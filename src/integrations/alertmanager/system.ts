@@ -1,18 +1,21 @@
 // Defines the Alertmanager system: its port, settings and API client.
 // Source: github.com/prometheus/alertmanager/blob/main/api/v2/openapi.yaml.
+import { firedAlert } from "../../core/alerts/fired-alert.ts";
+import { mapInSlices } from "../../core/async/event-loop.ts";
 import { emptyView } from "../../core/config/cluster-scope.ts";
+import { defaultLabel } from "../../core/config/covered-clusters.ts";
 import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { SendOutcome } from "../../core/ports/effects.ts";
+import type { AlertSource } from "../../core/ports/signals.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { JsonApi, JsonRequest } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { effects } from "./effects.ts";
 import { type Matcher, matcherText } from "./matchers.ts";
 import type { Alert, Alertmanager } from "./port.ts";
-import { signals } from "./signals.ts";
+import { namingLabels, signals } from "./signals.ts";
 import { type Silence, silenceOf } from "./silence-data.ts";
-import { alertSource } from "./source.ts";
 
 const settings = s.object("Its own settings.", [], {
   longestSilence: s.duration("How long a silence may last.", { default: "24h" }),
@@ -101,3 +104,28 @@ function alertOf(one: Json): Alert {
 function textsOf(map: Readonly<Record<string, unknown>>): Readonly<Record<string, string>> {
   return Object.fromEntries(Object.entries(map).map(([name, value]) => [name, String(value)]));
 }
+
+/** Lists Alertmanager's firing alerts with the same keys that its webhook gives them. */
+export const alertSource = (port: Pick<Alertmanager, "alerts" | "startedAt" | "view">): AlertSource => ({
+  startedAt: () => port.startedAt(),
+  async firing(senders, name) {
+    const found = await port.alerts(name === undefined ? [] : [{ name: "alertname", how: "=", value: name }]);
+    if (isRefusal(found)) return found;
+    return mapInSlices(found, (one) => ({
+      key: `${one.fingerprint}@${one.since}`,
+      isFiring: true,
+      alert: firedAlert(one, senders),
+    }));
+  },
+  async list() {
+    const found = await port.alerts([]);
+    if (isRefusal(found)) return found;
+    const { scope } = port.view;
+    return mapInSlices(found, (one) => ({
+      key: `${one.fingerprint}@${one.since}`,
+      alert: firedAlert(one, [scope]),
+      state: one.state,
+      namedBy: namingLabels(one.labels, scope.label ?? defaultLabel),
+    }));
+  },
+});

@@ -3,12 +3,12 @@
 import { bold, code, message, type Piece } from "../../core/messages/message.ts";
 import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { redact } from "../../core/secrets/secrets.ts";
 import { findLogError } from "../../core/text/log-error.ts";
 import { counted } from "../../core/text/plural.ts";
 import { visibleLines } from "../../core/text/visible.ts";
 import { withoutColours } from "../../core/text/without-colours.ts";
 import type { Repository } from "./client.ts";
-import { withoutLogSecrets } from "./log-secrets.ts";
 import { repoParam, runParam } from "./params.ts";
 import { findRun, hasFailed, type RunJob, readJobs } from "./runs.ts";
 import { system } from "./system.ts";
@@ -107,4 +107,20 @@ function earlierException(lines: readonly string[]): readonly string[] {
   if (error?.kind !== "uncaught" && error?.kind !== "exception") return [];
   const between = lines.length - shownLines - error.at - 1;
   return between < 0 ? [] : [lines[error.at] ?? "", ...(between === 0 ? [] : [`… (${counted(between, "line")})`])];
+}
+
+const word = "(?:passw(?:or)?d|passphrase|secret|token|credentials?|(?:api|access|private|secret)[_-]?key)";
+
+/** `NAME: value` at the start of a line, `"name": value`, `NAME=value` and `--name value`. A value may hold spaces, so the rest of the line goes. */
+const named = new RegExp(`(^ *[\\w.-]{0,80}${word}: |${word}["']: ?|${word}=|--[\\w-]{0,40}${word} (?!-)).+`, "gim");
+
+/** A line of a key. GitHub masks the BEGIN line of every key as soon as one of its secrets has that line. */
+const keyLine = /^ *(?=.{0,60}[A-Z])[A-Za-z0-9+/]{60,}={0,2}$/gm;
+
+/**
+ * Redacts secrets in a GitHub Actions job log. GitHub masks only those that it knows, and prints each step's
+ * environment and commands.
+ */
+function withoutLogSecrets(log: string): string {
+  return redact(log).replace(named, "$1[redacted]").replace(keyLine, "[redacted]");
 }

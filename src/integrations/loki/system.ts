@@ -1,18 +1,19 @@
 // Defines Loki as a log source: settings and API client.
 // Source: grafana.com/docs/loki/latest/reference/loki-http-api.
 
+import { valuesPattern } from "../../core/config/cluster-scope.ts";
 import * as s from "../../core/config/settings.ts";
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
-import type { LogLine, LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
+import type { LogLevel, LogLine, LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { dayMs, hourMs, minuteMs } from "../../core/time/duration.ts";
 import type { JsonApi } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { type Fields, fields, layoutsAmong, noLines } from "../system/log-fields.ts";
+import { levelPattern, levelValues, lowerLevelValues } from "../system/log-levels.ts";
 import { type Origin, originFields, originOf } from "../system/log-origin.ts";
-import { type Logs, searchIn } from "../system/log-search.ts";
+import { type Logs, literalPattern, searchIn } from "../system/log-search.ts";
 import type { LogSystem } from "../system/log-system.ts";
-import { queryOf } from "./query.ts";
 
 const settings = s.object("Its own settings.", [], {
   fields,
@@ -117,4 +118,35 @@ function linesOf(stream: Json, fields: Fields): readonly { readonly at: bigint; 
 
 function kept<Of>(answer: Json, found: Of): LogSearchResult<Of> {
   return { found, warnings: listAt(answer, "warnings").map(String) };
+}
+
+/** Quoted, a text cannot be read as syntax. */
+const quoted = (text: string): string => JSON.stringify(text.toWellFormed());
+
+/**
+ * Builds the LogQL query for a log search. Source: grafana.com/docs/loki/latest/query/log_queries. Typed text becomes
+ * one escaped, case-insensitive pattern, applied after the streams are selected.
+ */
+function queryOf({ text, level, namespace, cluster, pods }: LogSearchQuery, fields: Fields): string {
+  const streams = [
+    // LogQL needs at least one matcher that does not match the empty string.
+    `${fields.namespace}${namespace === null ? '=~".+"' : `=${quoted(namespace)}`}`,
+    ...(fields.earlier ?? []).map((label) => `${label}=""`),
+    ...(cluster === null ? [] : [`${cluster.label}=~${quoted(valuesPattern(cluster.values))}`]),
+    ...(pods === null ? [] : [`${fields.pod}=~${quoted(pods)}`]),
+  ];
+  return [
+    `{${streams.join(",")}}`,
+    ...(text.trim() === "" ? [] : [`|~ ${quoted(`(?i)${literalPattern(text.trim())}`)}`]),
+    ...(level === null ? [] : [levelStages(level, fields.levels)]),
+  ].join(" ");
+}
+
+/** A line filter can't be an alternative to a label filter, so the level in the text becomes a label first. */
+function levelStages(level: LogLevel, labels: readonly string[]): string {
+  if (labels.length === 0) return `|~ ${quoted(levelPattern(level))}`;
+  const byLabel = labels.map((label) => `${label}=~${quoted(levelValues(level).join("|"))}`);
+  const notLower = labels.map((label) => `${label}!~${quoted(lowerLevelValues(level).join("|"))}`);
+  const byText = `(${['level_in_text!=""', ...notLower].join(" and ")})`;
+  return `| regexp ${quoted(`(?P<level_in_text>${levelPattern(level)})`)} | ${[...byLabel, byText].join(" or ")}`;
 }

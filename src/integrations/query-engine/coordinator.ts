@@ -6,9 +6,38 @@ import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { oneLine } from "../../core/text/one-line.ts";
 import { tooLarge } from "../https/get.ts";
 import type { JsonAnswer, JsonApi } from "../https/json.ts";
-import { type Dialect, dialects, runningStates } from "./dialects.ts";
 import { type Query, queryOf } from "./query.ts";
 import type { Settings } from "./settings.ts";
+
+/**
+ * The API differences between Trino and Presto. Source: QueryResource.java, QueryState.java and
+ * ClusterStatsResource.java of both projects.
+ */
+interface Dialect {
+  readonly product: string;
+  readonly userHeader: string;
+  /** In the order in which a query passes them. The server answers 500 to a state that it does not know. */
+  readonly queuedStates: readonly string[];
+  /** The path that reports the active workers. Trino has it only behind the login of its web UI. */
+  readonly statsPath: string | null;
+}
+
+const runningStates = ["DISPATCHING", "PLANNING", "STARTING", "RUNNING", "FINISHING"] as const;
+
+const dialects = {
+  trino: {
+    product: "Trino",
+    userHeader: "x-trino-user",
+    queuedStates: ["QUEUED", "WAITING_FOR_RESOURCES"],
+    statsPath: null,
+  },
+  presto: {
+    product: "Presto",
+    userHeader: "x-presto-user",
+    queuedStates: ["WAITING_FOR_PREREQUISITES", "QUEUED", "WAITING_FOR_RESOURCES"],
+    statsPath: "/v1/cluster",
+  },
+} as const satisfies Record<string, Dialect>;
 
 export type QueryStatus =
   | { readonly kind: "active"; readonly query: Query }

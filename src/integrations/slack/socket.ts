@@ -10,7 +10,6 @@ import { openDispatcher, proxyErrorIn } from "../https/proxy.ts";
 import { webOptions } from "./clients.ts";
 import { failureOf, failureText, isTokenFailure } from "./failure.ts";
 import { slackLogger } from "./logger.ts";
-import { ignoreStalls, pongWithinMs } from "./pong-timeout.ts";
 
 export interface SlackSocketSettings {
   readonly appToken: string;
@@ -118,5 +117,33 @@ function aboutSockets(text: string): AboutSockets | null {
 export function closeSlackSocket(socket: SlackSocket, log: Log): void {
   socket.client.disconnect().catch((error: unknown) => {
     log.debug("closing a socket to Slack failed", { error: error instanceof Error ? error : null });
+  });
+}
+
+/** Slack itself waits three seconds for an answer, so more would be lost on a dead socket. */
+const pongWithinMs = 3_000;
+/** The SDK pings, and compares the time of the last pong with its clock, three times within the timeout. */
+const checkEveryMs = pongWithinMs / 3;
+const lastPong = "lastPongReceivedTimestamp";
+
+/**
+ * Does not count a stall of this process toward the pong timeout. After a stall the SDK checks before it reads the
+ * pongs that came meanwhile. It would close all sockets at once, and Slack repeats no command. It has no option for
+ * this, so its private field is moved on by the time that its check came late.
+ */
+function ignoreStalls(sdkSocket: object): void {
+  let pongAt: unknown = Reflect.get(sdkSocket, lastPong);
+  let checkedAt = Date.now();
+  Object.defineProperty(sdkSocket, lastPong, {
+    set(at: unknown) {
+      pongAt = at;
+    },
+    get() {
+      const now = Date.now();
+      const lateMs = Math.max(0, now - checkedAt - checkEveryMs);
+      checkedAt = now;
+      if (typeof pongAt === "number") pongAt = Math.min(now, pongAt + lateMs);
+      return pongAt;
+    },
   });
 }

@@ -11,7 +11,6 @@ import { attributesOf, msAt, spansIn } from "../system/otlp-spans.ts";
 import { pageAddress } from "../system/trace-page.ts";
 import { type TraceSystem, type Traces, tracesIn, type WantedTraces } from "../system/trace-search.ts";
 import type { StoredSpan, Trace } from "../system/trace-spans.ts";
-import { queryOf } from "./query.ts";
 
 const settings = s.object("Its own settings.", [], {
   page: pageAddress("The address of the Grafana that shows its traces. Without it the bot gives no links.", {
@@ -118,4 +117,27 @@ function exploring({ id, span }: Trace, uid: string): string {
   const query = { refId: "A", datasource: { type: "tempo", uid }, queryType: "traceql", query: id };
   const panes = { trace: { datasource: uid, queries: [query], range: { from, to } } };
   return `/explore?schemaVersion=1&orgId=1&panes=${encodeURIComponent(JSON.stringify(panes))}`;
+}
+
+/** Quoted, a text cannot be read as syntax. TraceQL knows no other escapes and allows no line breaks. */
+const quoted = (text: string): string =>
+  `"${text
+    .toWellFormed()
+    .replaceAll(/\p{Cc}/gu, " ")
+    .replaceAll(/[\\"]/g, "\\$&")}"`;
+
+/**
+ * Builds the TraceQL query for a trace search. Source: grafana.com/docs/tempo/latest/traceql. All conditions apply to
+ * one span. Failed spans are queried separately, because the answer does not mark them.
+ */
+function queryOf({ service, operation, attributes, minMs, isFailed }: WantedTraces): string {
+  const conditions = [
+    `resource.service.name=${quoted(service)}`,
+    ...(operation === null ? [] : [`name=${quoted(operation)}`]),
+    ...Object.entries(attributes).map(([key, value]) => `resource.${key}=${quoted(value)}`),
+    isFailed ? "status=error" : "status!=error",
+    ...(minMs === 0 ? [] : [`duration>=${Math.floor(minMs * 1_000)}us`]),
+  ];
+  // Without `most_recent`, Tempo stops at the first matches.
+  return `{${conditions.join(" && ")}} with (most_recent=true)`;
 }

@@ -5,16 +5,16 @@ import { timeSlices } from "../../core/async/event-loop.ts";
 import * as s from "../../core/config/settings.ts";
 import { isJsonObject, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
 import { tryJson } from "../../core/json/read-json.ts";
-import type { LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
+import type { LogLevel, LogSearchQuery, LogSearchResult } from "../../core/ports/log-search.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import type { JsonApi, JsonRequest } from "../https/json.ts";
 import { defineSystem } from "../system/define.ts";
 import { candidates, type Fields, fields, layoutsAmong, type NamedFields, noLines } from "../system/log-fields.ts";
+import { levelPattern, levelValues, lowerLevelValues } from "../system/log-levels.ts";
 import { originFields, originOf } from "../system/log-origin.ts";
-import { type Logs, searchIn } from "../system/log-search.ts";
+import { type Logs, literalPattern, searchIn } from "../system/log-search.ts";
 import type { LogSystem } from "../system/log-system.ts";
-import { filterOf, scopeFilters } from "./query.ts";
 
 const settings = s.object("Its own settings.", [], {
   fields,
@@ -149,4 +149,38 @@ async function rowsOf(api: JsonApi, ask: JsonRequest): Promise<readonly Json[] |
     await pause();
   }
   return rows;
+}
+
+/** Quoted, a text cannot be read as syntax. The server refuses half a character. */
+const quoted = (text: string): string => JSON.stringify(text.toWellFormed());
+
+/**
+ * Builds the LogsQL query. Source: docs.victoriametrics.com/victorialogs/logsql.
+ * Typed text becomes one escaped pattern: a phrase would match whole words only. The namespace is not part of the
+ * query; see `scopeFilters`.
+ */
+export function filterOf({ text, level, pods }: LogSearchQuery, fields: Fields): string {
+  const { namespace, earlier } = fields;
+  const filters = [
+    ...(earlier === null ? [] : [`${quoted(namespace)}:*`, ...earlier.map((field) => `${quoted(field)}:""`)]),
+    ...(text.trim() === "" ? [] : [`_msg:~${quoted(`(?i)${literalPattern(text.trim())}`)}`]),
+    ...(pods === null ? [] : [`${quoted(fields.pod)}:~${quoted(`^(${pods})$`)}`]),
+    ...(level === null ? [] : [levelFilter(level, fields.levels)]),
+  ];
+  return filters.length === 0 ? "*" : filters.join(" ");
+}
+
+function levelFilter(level: LogLevel, fields: readonly string[]): string {
+  const among = (values: readonly string[]) => fields.map((field) => `${quoted(field)}:in(${values.map(quoted)})`);
+  const byText = [...among(lowerLevelValues(level)).map((one) => `not ${one}`), `_msg:~${quoted(levelPattern(level))}`];
+  return `(${[...among(levelValues(level)), byText.join(" ")].join(" or ")})`;
+}
+
+/** The server adds this to whatever the query is. */
+function scopeFilters({ namespace, cluster }: LogSearchQuery, fields: Fields): Readonly<Record<string, string>> {
+  const filters = {
+    ...(namespace === null ? {} : { [fields.namespace]: namespace }),
+    ...(cluster === null ? {} : { [cluster.label]: cluster.values }),
+  };
+  return Object.keys(filters).length === 0 ? {} : { extra_filters: JSON.stringify(filters) };
 }

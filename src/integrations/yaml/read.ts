@@ -3,7 +3,6 @@ import { Composer, type Document, LineCounter, type ParsedNode, Parser } from "y
 import { causeNear, type YamlMistake } from "../../core/text/yaml-causes.ts";
 import { Unreadable, unexplainedError, unreadable } from "./errors.ts";
 import type { ManifestLimits } from "./limits.ts";
-import { formatParserError } from "./parser-errors.ts";
 import { reindented } from "./reindent.ts";
 import { type Piece, splitManifest } from "./split.ts";
 import { templateIn } from "./templates.ts";
@@ -69,4 +68,23 @@ function compose(text: string, lines: LineCounter): Iterable<Document.Parsed> {
     strict: false,
   });
   return composer.compose(new Parser(lines.addNewLine).parse(text), false, text.length);
+}
+
+type Words = readonly [says: string, hint?: string];
+
+const plain: readonly (readonly [RegExp, Words])[] = [
+  [/^Unexpected scalar at node end/, ["text follows a closing quote or bracket", "Put quotes around all of it."]],
+  [/^Unexpected block-seq-ind/, ["a list begins in the line of its key", "Put its first - into the next line."]],
+  [/^Missing , (or : )?between/, ["a comma is missing before it", "Put a comma between the two entries."]],
+  [/^(All mapping|All sequence|Nested mappings|A block sequence)/, ["it belongs to none of the lines above it"]],
+  [/^Implicit/, ["it is no key with a colon, and no part of the text above it"]],
+  [/^Sequence item without/, ["it stands among the items of a list without a -"]],
+  [/^Block collections are not allowed/, ["a key or a list stands within brackets that are still open"]],
+];
+
+/** Translates the YAML parser's error messages into plain language. Falls back to the parser's own message. */
+function formatParserError(message: string): Words {
+  const found = plain.find(([begins]) => begins.test(message));
+  if (found !== undefined) return found[1];
+  return [(message.split("\n")[0] ?? "").replace(/ at line \d+, column \d+:?$/, "").replace(/[.:]$/, "")];
 }

@@ -4,9 +4,7 @@ import { Cluster, type ClusterOptions, Redis, type RedisOptions } from "ioredis"
 import { backoffMs } from "../../core/async/backoff.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
 import { type QueueSource, within } from "../queue.ts";
-import { reportEviction } from "./eviction.ts";
 import { openBullMq } from "./open.ts";
-import { forceReconnect, isCommandTimeout } from "./reconnect.ts";
 import type { RedisAddress } from "./redis-address.ts";
 
 export interface RedisQueueOptions {
@@ -164,4 +162,44 @@ async function connected<C extends RedisClient>(client: C): Promise<C> {
     client.off("error", note);
   }
   return client;
+}
+
+interface Informed {
+  info(): Promise<string>;
+}
+
+const policyLine = /^maxmemory_policy:(.*)$/m;
+const keeping = "noeviction";
+
+/**
+ * Reports a Redis eviction policy to the bot's log. BullMQ would print it to stderr for each connection. BullMQ still
+ * gets the rest of INFO, which it needs for the version. `report` is called each time an evicting policy is read.
+ */
+export function reportEviction(client: Informed, report: (policy: string) => void): void {
+  const info = client.info.bind(client);
+  const quiet = async (): Promise<string> => {
+    const said = await info();
+    const policy = policyLine.exec(said)?.[1]?.trim() ?? keeping;
+    if (policy === keeping) return said;
+    report(policy);
+    return said.replace(policyLine, `maxmemory_policy:${keeping}`);
+  };
+  // ioredis asks with a callback while it connects.
+  const asked = (...args: readonly unknown[]): unknown =>
+    args.length === 0 ? quiet() : Reflect.apply(info, client, args);
+  Object.assign(client, { info: asked });
+}
+
+/**
+ * Reopens the connections to an unresponsive Redis, so that the queue follows a failover.
+ * Otherwise connections to a dead machine last until the TCP timeout, a quarter of an hour, long after another was
+ * promoted. Drops only established connections: ioredis never recovers one that is ended while it asks the sentinels.
+ */
+function forceReconnect(clients: readonly (Redis | Cluster)[]): void {
+  for (const client of clients) if (client.status === "ready" || client.status === "connect") client.disconnect(true);
+}
+
+/** Whether the command timed out, rather than got an error reply. */
+function isCommandTimeout(error: unknown): boolean {
+  return error instanceof Error && /^Command timed out$/.test(error.message);
 }

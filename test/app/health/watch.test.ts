@@ -1,9 +1,9 @@
 // Tests health polling when a probe throws or hangs, and when a notification cannot be sent at once.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { healthMessage } from "../../../src/app/health/render.ts";
 import type { HealthEvent } from "../../../src/app/health/transitions.ts";
 import { type Probe, watchHealth } from "../../../src/app/health/watch.ts";
+import { healthMessage } from "../../../src/app/notify-admins.ts";
 import { silent } from "../../store/samples.ts";
 import { eventually, HandClock } from "../../support/hand-clock.ts";
 

@@ -4,9 +4,9 @@ import { test } from "node:test";
 import type { JsonObject } from "../../../src/core/json/json.ts";
 import type { Validation } from "../../../src/core/records/quality.ts";
 import { refuse } from "../../../src/core/refusal.ts";
-import { mergeValidations } from "../../../src/features/quality/history.ts";
 import { gateOf } from "../../../src/features/quality/model/gate.ts";
 import type { Dataset } from "../../../src/features/quality/model/port.ts";
+import { mergeValidations } from "../../../src/features/quality/port.ts";
 
 const now = Date.parse("2026-12-18T12:00:00Z");
 const hourMs = 3_600_000;

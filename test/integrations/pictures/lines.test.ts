@@ -1,7 +1,7 @@
 // Tests that a plot's lines show no values that were not measured.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { burstPlot } from "../../../src/commands/cluster/logs/log-plot.ts";
+import { burstPlot } from "../../../src/commands/cluster/logs/log-answer.ts";
 import { pictureOf } from "../../../src/integrations/prometheus/plot.ts";
 
 function plotted(perMinute: readonly number[], untilMs: number) {

@@ -7,9 +7,8 @@ import type { FakeSystemAnswer, FakeSystemCall } from "../../../demo/fakes/syste
 import { check } from "../../../src/core/config/settings.ts";
 import type { EffectChange } from "../../../src/core/records/plan.ts";
 import { effects } from "../../../src/integrations/query-engine/effects.ts";
-import { queryOf } from "../../../src/integrations/query-engine/query.ts";
+import { queryOf, shapeOf } from "../../../src/integrations/query-engine/query.ts";
 import { settings } from "../../../src/integrations/query-engine/settings.ts";
-import { shapeOf } from "../../../src/integrations/query-engine/sql.ts";
 import { system } from "../../../src/integrations/query-engine/system.ts";
 import { queryEngineContract } from "../../contracts/query-engine.ts";
 import { refused } from "../../contracts/systems.ts";

@@ -5,8 +5,7 @@ import fc from "fast-check";
 import type { LogSearchQuery } from "../../../src/core/ports/log-search.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { JsonApi } from "../../../src/integrations/https/json.ts";
-import { filterOf } from "../../../src/integrations/victorialogs/query.ts";
-import { system } from "../../../src/integrations/victorialogs/system.ts";
+import { filterOf, system } from "../../../src/integrations/victorialogs/system.ts";
 import { given, logSearchContract } from "../../contracts/log-search.ts";
 import { sampleRows, startVictoriaLogs } from "./server.ts";
 

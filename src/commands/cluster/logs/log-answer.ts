@@ -2,6 +2,7 @@
 
 import { folded } from "../../../core/messages/folded.ts";
 import {
+  type Attachment,
   bold,
   code,
   type Message,
@@ -12,11 +13,11 @@ import {
   time,
 } from "../../../core/messages/message.ts";
 import { withGapsFirst } from "../../../core/messages/partial-period.ts";
+import { plotFile } from "../../../core/messages/plot-file.ts";
 import { formatSparkline } from "../../../core/messages/sparkline.ts";
 import { type LogSearchQuery, logLevels } from "../../../core/ports/log-search.ts";
 import { dayMs, formatDuration, minuteMs } from "../../../core/time/duration.ts";
 import type { FoundLogs } from "./found-logs.ts";
-import { burstPlot } from "./log-plot.ts";
 import { riseIn } from "./log-rise.ts";
 import { plainLine } from "./log-text.ts";
 
@@ -92,5 +93,28 @@ function newest({ lines, sought }: FoundLogs, total: number): readonly Piece[] {
   return [
     { kind: "small", text: [`Newest first, times in UTC.${more}`] },
     { kind: "code", text: rows.join("\n") },
+  ];
+}
+
+/**
+ * Plots log lines per minute when a search finds a burst. Returns no plot if the rate was steady, because a flat line
+ * adds nothing to the count.
+ */
+export function burstPlot({ perMinute, sought, where, zone }: FoundLogs): readonly Attachment[] {
+  const rise = perMinute === null ? null : riseIn(perMinute);
+  if (perMinute === null || rise === null) return [];
+  const { fromMs, untilMs, text, level } = sought;
+  const title = `Lines a minute${level === null ? "" : ` of level ${level}`}${text === "" ? "" : ` with “${text}”`}, ${where}`;
+  // The last minute is not over: with fewer lines so far, it would look like the end of the burst.
+  const isShort = fromMs + perMinute.length * minuteMs > untilMs && (perMinute.at(-1) ?? 0) < (perMinute.at(-2) ?? 0);
+  const counts = isShort ? perMinute.slice(0, -1) : perMinute;
+  const points = counts.map((count, minute) => [fromMs + minute * minuteMs, count] as const);
+  const moments = [{ atMs: fromMs + rise.minute * minuteMs, says: "they rise" }];
+  const series = [{ name: where, points }];
+  return [
+    plotFile(
+      { title, unit: "", fromMs, untilMs, zone, moments, bounds: [], series },
+      `The plot of ${where} can't be drawn. The answer has its figures.`,
+    ),
   ];
 }

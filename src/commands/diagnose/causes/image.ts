@@ -1,14 +1,14 @@
 // Finds images that can't be pulled, and classifies the failure by the registry's error message.
-import { at, textAt } from "../../../core/json/json.ts";
+import { at, listAt, textAt } from "../../../core/json/json.ts";
 import { listContainers } from "../../../core/kube/containers.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containerWith } from "../../../kubernetes/health/container-trouble.ts";
 import { containersOf, containerText } from "../../../kubernetes/health/containers.ts";
 import { brief } from "../brief.ts";
 import type { Cause } from "../cause.ts";
-import { nameOf } from "../named.ts";
-import { groupPodsBySymptom, onWorkload, problemSince } from "../pod-groups.ts";
-import { missingPullSecret } from "../pull-secret.ts";
+import type { Evidence } from "../finding.ts";
+import { type Named, nameOf } from "../named.ts";
+import { groupPodsBySymptom, namedIn, onWorkload, problemSince } from "../pod-groups.ts";
 import { type DependsOn, releaseBehind, rollbackSteps } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";
 import type { World } from "../world.ts";
@@ -178,3 +178,30 @@ export const imageCauses: readonly Cause[] = [
     },
   }),
 ];
+
+/** The kubelet's event, which also people who may not read Secrets can see. */
+const notRetrieved = /^Unable to retrieve some image pull secrets \(([^)]+)\)/;
+
+interface MissingSecret {
+  readonly object: Named;
+  readonly evidence: readonly Evidence[];
+}
+
+/**
+ * Null where one of the pod's pull secrets is there, or none is named: then the registry refuses for another reason.
+ */
+function missingPullSecret(world: World, pod: KubeObject): MissingSecret | null {
+  const named = listAt(pod, "spec", "imagePullSecrets").map((one) => namedIn(pod, "Secret", textAt(one, "name")));
+  const told = world.events(nameOf(pod)).map((event) => textAt(event, "message"));
+  const said = told.find((text) => notRetrieved.test(text)) ?? "";
+  const missed = notRetrieved.exec(said)?.[1]?.split(/,\s*/) ?? [];
+  const isMissing = (one: Named): boolean =>
+    world.isAbsent(one) || (missed.includes(one.name) && world.get(one) === undefined);
+  const [object] = named;
+  if (object === undefined || !named.every(isMissing)) return null;
+  const looked = { says: `Secret ${object.name} was looked for and is not there.`, weight: 10 };
+  return {
+    object,
+    evidence: [...(said === "" ? [] : [{ says: said, weight: 5 }]), ...(world.isAbsent(object) ? [looked] : [])],
+  };
+}

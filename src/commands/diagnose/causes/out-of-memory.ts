@@ -1,12 +1,11 @@
 // Finds containers that the kernel killed for running out of memory.
-import { textAt } from "../../../core/json/json.ts";
+import { type Json, listAt, textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { containerWith } from "../../../kubernetes/health/container-trouble.ts";
 import { containersOf, containerText } from "../../../kubernetes/health/containers.ts";
 import { bytesOf } from "../../../kubernetes/quantity.ts";
 import type { Cause } from "../cause.ts";
 import { symptomsOf } from "../health.ts";
-import { heapOf } from "../heap.ts";
 import { nameOf } from "../named.ts";
 import { formatPodCount, groupPodsBySymptom, onWorkload } from "../pod-groups.ts";
 import { releaseBehind, rollbackSteps } from "../release.ts";
@@ -78,4 +77,30 @@ function symptomOf(world: World, pod: KubeObject) {
     containerWith(world, pod, "out-of-memory") ?? containersOf(pod).find(({ name }) => name === killed?.container);
   if (container === undefined) return null;
   return { key: container.name, since: endingSince(world, pod, container, ["BackOff", "OOMKilling"]), container, pod };
+}
+
+interface Heap {
+  /** As written, such as `-Xmx1g`. */
+  readonly flag: string;
+  readonly bytes: number;
+}
+
+const flags = /(?<![\w-])(?:(?:-Xmx|-XX:MaxHeapSize=)(\d+)([kmgtKMGT]?)|--max[-_]old[-_]space[-_]size=(\d+))(?!\w)/g;
+
+/**
+ * Reads the largest heap that a container's variables and arguments allow a JVM or Node.js. Null if none is set, or if
+ * several differ: which of those counts depends on the image's start script.
+ */
+function heapOf(container: Json): Heap | null {
+  const texts = [
+    ...listAt(container, "env").map((one) => textAt(one, "value")),
+    ...listAt(container, "command"),
+    ...listAt(container, "args"),
+  ];
+  const heaps = [...texts.join(" ").matchAll(flags)].map(([flag, amount, unit, mebibytes]) => ({
+    flag,
+    bytes: Number(amount ?? mebibytes) * 1024 ** ["", "k", "m", "g", "t"].indexOf(unit?.toLowerCase() ?? "m"),
+  }));
+  const [first] = heaps;
+  return first !== undefined && heaps.every(({ bytes }) => bytes === first.bytes) ? first : null;
 }

@@ -1,6 +1,6 @@
 // Builds the quota patches and security settings to paste when the API server refuses pods.
 import { textAt } from "../../../core/json/json.ts";
-import { amountsIn, sum } from "../amounts.ts";
+import { bytesOf, cpuMillicores, quantity } from "../../../kubernetes/quantity.ts";
 import type { Uncreated } from "../creation.ts";
 
 /** `limits.cpu 10 of 10 used`. */
@@ -33,4 +33,28 @@ const settings: readonly (readonly [RegExp, string])[] = [
 export function securityContext(said: string): string {
   const wanted = settings.filter(([word]) => word.test(said)).map(([, line]) => `  ${line}`);
   return wanted.length === 0 ? "" : ["securityContext:", ...wanted].join("\n");
+}
+
+type Amounts = ReadonlyMap<string, string>;
+
+/** Parses the format of quota messages: `limits.cpu=1,requests.memory=2Gi`. */
+const amountsIn = (text: string): Amounts =>
+  new Map(
+    text.split(",").flatMap((part) => {
+      const [name = "", amount = ""] = part.trim().split("=");
+      return amount === "" ? [] : [[name, amount] as const];
+    }),
+  );
+
+/** Returns `used + more * times`, in the unit that people write. */
+function sum(name: string, used: string, more: string, times: number): string {
+  if (name.endsWith("cpu")) {
+    const milli = cpuMillicores(used) + cpuMillicores(more) * times;
+    return milli % 1_000 === 0 ? String(milli / 1_000) : `${milli}m`;
+  }
+  if (/memory|storage/.test(name)) {
+    const mebibytes = Math.ceil((bytesOf(used) + bytesOf(more) * times) / 2 ** 20);
+    return mebibytes % 1_024 === 0 ? `${mebibytes / 1_024}Gi` : `${mebibytes}Mi`;
+  }
+  return String((quantity(used) ?? 0) + (quantity(more) ?? 0) * times);
 }

@@ -17,7 +17,6 @@ import { gatherHelmReleases } from "./of-helm.ts";
 import { gatherIngressFacts } from "./of-ingresses.ts";
 import { gatherOwners } from "./of-namespace.ts";
 import { gatherSparkFacts } from "./of-spark.ts";
-import { gatherVolumes } from "./of-volumes.ts";
 
 const maxWebhooks = 20;
 const maxItems = 5;
@@ -165,4 +164,26 @@ async function terminatingNamespaces(
   const isStuck = (namespace: KubeObject | null): boolean =>
     namespace !== null && conditionIn(namespace, "NamespaceDeletionDiscoveryFailure")?.isTrue === true;
   if (read.some(isStuck)) await gathering.list({ kind: "APIService", namespace: null });
+}
+
+/**
+ * Gathers the PersistentVolumes that show why a claim is not bound, or why a pod with a volume gets no node. Call it
+ * after the StorageClasses of pending claims were read. It reads nothing for claims that are provisioned.
+ */
+async function gatherVolumes(gathering: Gathering): Promise<void> {
+  const provisioning = gathering
+    .all("StorageClass")
+    .filter(({ provisioner }) => provisioner !== "kubernetes.io/no-provisioner")
+    .map((one) => textAt(one, "metadata", "name"));
+  const needsExisting = gathering.all("PersistentVolumeClaim").some((claim) => {
+    const name = at(claim, "spec", "storageClassName");
+    const isProvisioned = textAt(claim, "spec", "volumeName") === "" && provisioning.some((one) => one === name);
+    return textAt(claim, "status", "phase") === "Pending" && name !== undefined && !isProvisioned;
+  });
+  const isMisplaced = gathering
+    .all("Pod")
+    .some((pod) =>
+      /volume node affinity|PersistentVolume's node affinity/.test(conditionIn(pod, "PodScheduled")?.message ?? ""),
+    );
+  if (needsExisting || isMisplaced) await gathering.list({ kind: "PersistentVolume", namespace: null });
 }

@@ -1,17 +1,18 @@
 // Defines one step of a runbook: its task, its undo and its timeout.
 
 import * as s from "../../../core/config/settings.ts";
-import { at, isJsonObject, type Json, numberAt } from "../../../core/json/json.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt, numberAt, textAt } from "../../../core/json/json.ts";
 import { type RiskKind, riskKinds } from "../../../core/policy/risk.ts";
 import { datasetPattern } from "../../../core/records/quality.ts";
 import type { RunbookStep, Task } from "../../../core/runbooks/runbook.ts";
 import { hourMs } from "../../../core/time/duration.ts";
 import { readDuration } from "../../../core/verbs/read-args.ts";
-import { exactlyOne, keysIn, unlessText } from "../../checks.ts";
+import { exactlyOne, keysIn, prefixProblemPaths, unlessText } from "../../checks.ts";
 import { groups, name } from "../../kinds.ts";
 import { unlessKnown } from "../../suggestion.ts";
-import { anyMap, jobProblems, objectProblems } from "./objects.ts";
 import { number } from "./parameters.ts";
+
+const anyMap = s.kind<JsonObject>({ type: "object" });
 
 const upToADay = (fromSeconds: number) =>
   unlessText((text) => {
@@ -154,4 +155,29 @@ function boundProblems(written: Json): readonly s.Problem[] {
   if (keysIn(written, ["min", "max"]).length === 0) return [{ path: [], says: "Write “min”, “max” or both." }];
   const isEmpty = numberAt(written, -Infinity, "min") > numberAt(written, Infinity, "max");
   return isEmpty ? [{ path: ["min"], says: "“min” is above “max”, so no value passes." }] : [];
+}
+
+/** Finds the problems that don't depend on the cluster. */
+function objectProblems(object: Json): readonly s.Problem[] {
+  const missing = ["apiVersion", "kind"].filter((key) => textAt(object, key) === "");
+  if (missing.length > 0) return missing.map((key) => ({ path: [], says: `“${key}” is missing.` }));
+  const kind = textAt(object, "kind");
+  if (kind.includes("{{")) return [{ path: ["kind"], says: "The kind can't hold a placeholder; write it out." }];
+  if (/^secrets?(list)?$/i.test(kind)) {
+    const says = "A runbook can't hold a Secret: approvers and the audit log would see it. Let a Job write the Secret.";
+    return [{ path: ["kind"], says }];
+  }
+  if (kind === "Job" && textAt(object, "apiVersion") === "batch/v1") return jobProblems(object);
+  return listAt(object, "items").flatMap((item, index) => prefixProblemPaths(["items", index], objectProblems(item)));
+}
+
+function jobProblems(job: Json): readonly s.Problem[] {
+  const path = ["spec", "template", "spec"];
+  const pod = at(job, ...path);
+  const problems: s.Problem[] = [];
+  if (listAt(pod, "containers").length === 0)
+    problems.push({ path: [...path, "containers"], says: "A Job needs at least one container." });
+  if (!["Never", "OnFailure"].includes(textAt(pod, "restartPolicy")))
+    problems.push({ path: [...path, "restartPolicy"], says: "A Job needs the restartPolicy Never or OnFailure." });
+  return problems;
 }

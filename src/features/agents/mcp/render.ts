@@ -2,14 +2,15 @@
 import { logExcerpt } from "../../../core/messages/log-excerpt.ts";
 import { mapMessage } from "../../../core/messages/map-message.ts";
 import type { Button, Icon, Message, Part, Piece } from "../../../core/messages/message.ts";
+import type { Line, Picture } from "../../../core/messages/picture.ts";
 import { allButtons } from "../../../core/messages/pieces.ts";
-import { plainText } from "../../../core/messages/plain-text.ts";
+import { plainText, plainTime } from "../../../core/messages/plain-text.ts";
 import type { Refusal } from "../../../core/refusal.ts";
 import { redact } from "../../../core/secrets/secrets.ts";
+import { valueText } from "../../../core/text/value-text.ts";
 import { visible } from "../../../core/text/visible.ts";
 import { dataLines, suggestedLine } from "./data.ts";
 import { pageBytes } from "./pages.ts";
-import { plotText } from "./plot.ts";
 
 export function messageLines(answer: Message): readonly string[] {
   const { summary, parts, attachments } = mapMessage(answer, redact);
@@ -105,3 +106,31 @@ const iconLabels: Readonly<Record<Icon, string>> = {
 };
 
 const iconWord = (icon: Icon | undefined): string => (icon === undefined ? "" : iconLabels[icon]);
+
+const spans = 12;
+
+/** Renders a plot as numbers for a model, which reads them better than pictures. */
+function plotText(picture: Picture): string {
+  const { title, fromMs, untilMs, unit, series, moments, bounds } = picture;
+  return [
+    `${title}, from ${plainTime(fromMs)} to ${plainTime(untilMs)}. The highest value in each of ${spans} equal spans:`,
+    ...series.map(
+      (line) =>
+        `${line.name}: ${highest(line, picture)
+          .map((value) => (value === null ? "none" : valueText(value, unit)))
+          .join(", ")}`,
+    ),
+    ...bounds.map(({ value, says }) => `${says}: ${valueText(value, unit)}`),
+    ...moments.map(({ atMs, says }) => `${plainTime(atMs)}: ${says}`),
+  ].join("\n");
+}
+
+/** A mean would hide a spike. */
+function highest({ points }: Line, { fromMs, untilMs }: Picture): readonly (number | null)[] {
+  const values = new Array<number | null>(spans).fill(null);
+  for (const [atMs, value] of points) {
+    const span = Math.max(0, Math.min(spans - 1, Math.floor(((atMs - fromMs) * spans) / (untilMs - fromMs || 1))));
+    if (value !== null) values[span] = Math.max(values[span] ?? value, value);
+  }
+  return values;
+}

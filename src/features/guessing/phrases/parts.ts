@@ -3,13 +3,13 @@
 import { exceptionIn } from "../../../dispatch/parse/extra-words.ts";
 import { isOnlyTimeOrCondition } from "../../../dispatch/parse/reason-time.ts";
 import { findTimes, type Timed } from "../../../dispatch/parse/times.ts";
-import { askedIn } from "./asked-parts.ts";
 import { isTakenBack } from "./asks-for-change.ts";
 import { type Line, splitLine } from "./line.ts";
 import { auditOfEach, plainGrantee } from "./named-people.ts";
 import { isChange, type Part, readPart } from "./read-part.ts";
+import { withClasses } from "./samples.ts";
 import { type Scanned, type Segment, segmentsOf } from "./segments.ts";
-import { readWords } from "./sentence.ts";
+import { readWords, type Word } from "./sentence.ts";
 import { type Simple, simpleSentences, textOf } from "./simple-sentences.ts";
 import { timesOfEach } from "./times-of-each.ts";
 import { type Known, scan, understand } from "./understand.ts";
@@ -149,4 +149,30 @@ function takesItsTime(phrase: string, known: Known): boolean {
   const { isChange: isWhole, commands, leftOut } = understand(phrase, known);
   const [, text = ""] = /^incident (?:resolve |mitigate |reopen )?(.*)/.exec(commands[0] ?? "") ?? [];
   return isWhole && leftOut[0]?.length === 0 && !isOnlyTimeOrCondition(text);
+}
+
+/**
+ * Tells the parts of a sentence that ask for something from its remarks. `lists` has one list for each verb. Empty if
+ * the sentence must be read as a whole.
+ */
+function askedIn(lists: readonly (readonly Simple[])[]): readonly Simple[] {
+  const isAsked = (list: readonly Simple[]): boolean =>
+    (lists.length === 1 && list.length > 1) || list.some(({ command }) => command?.isAsked);
+  const asked = lists.filter(isAsked).flatMap((list) => list.filter(({ command }) => command !== null));
+  const { action, typed = {} } = asked[0]?.command?.parsed ?? {};
+  // A note or a title goes on to the end of the line, and a watch is what waits for something.
+  const hasText = Object.entries(action?.params ?? {}).some(
+    ([key, { isProse }]) => isProse && (key in typed || lists.length > 1),
+  );
+  const isWatch = action?.name === "watch" && asked.length === 1;
+  return hasText || isWatch || lists.some((list, at) => continuesReport(list, lists[at - 1] ?? [])) ? [] : asked;
+}
+
+const isChangeWord = ({ stem }: Word): boolean => withClasses(stem).includes("CHANGED");
+
+/** In “I will restart a and drain b”, the second verb is no more an order than the first. */
+function continuesReport([first]: readonly Simple[], before: readonly Simple[]): boolean {
+  const head = before[0]?.item.head ?? [];
+  const isReport = head.findIndex(isChangeWord) > 0 && !before.some(({ command }) => isChange(command));
+  return isReport && first !== undefined && isChange(first.command) && /^(?:and|or)$/.test(first.item.segment.joiner);
 }

@@ -3,6 +3,7 @@ import { gapParts } from "../../../changes/render/gaps.ts";
 import { typedName } from "../../../core/kube/kube.ts";
 import { folded } from "../../../core/messages/folded.ts";
 import {
+  type Attachment,
   type Button,
   bold,
   code,
@@ -12,13 +13,14 @@ import {
   type Piece,
 } from "../../../core/messages/message.ts";
 import { phoneTable } from "../../../core/messages/phone-table.ts";
+import type { Picture } from "../../../core/messages/picture.ts";
+import { plotFile } from "../../../core/messages/plot-file.ts";
 import { qualityLabel, type Validation } from "../../../core/records/quality.ts";
 import { formatKubectlAge } from "../../../core/time/format-age.ts";
 import { annotationOf, quarantinedAnnotation, quoted, shortName } from "./dataset.ts";
 import type { DatasetStatus, FoundDatasets } from "./find.ts";
-import { formatValidationResult, hasPassed, percentOf } from "./gate.ts";
+import { formatValidationResult, hasPassed, percentOf, scoreOf } from "./gate.ts";
 import { heldNames } from "./holds.ts";
-import { plotOf } from "./plot.ts";
 
 export interface Shown extends FoundDatasets {
   readonly now: number;
@@ -138,4 +140,29 @@ function buttonsOf({ dataset, gate }: DatasetStatus): readonly Button[] {
     ...(gate.state === "running" ? [] : [button("Validate", "validate")]),
     gate.state === "quarantined" ? button("Release", "unquarantine") : button("Quarantine", "quarantine"),
   ];
+}
+
+/** More lines can't be told apart on a phone. The worst datasets come first. */
+const maxLines = 6;
+
+/** Plots the quality scores of datasets over time. One score is no trend, so it gets no line. */
+function plotOf(
+  statuses: readonly DatasetStatus[],
+  { now, zone }: { readonly now: number; readonly zone: string },
+): readonly Attachment[] {
+  const scored = statuses.filter(({ ended }) => ended.filter(({ tally }) => tally !== null).length > 1);
+  const series = scored.slice(0, maxLines).map(({ dataset, ended }) => ({
+    name: shortName(dataset.ref),
+    points: ended.toReversed().map(({ at, tally }) => [at, tally === null ? null : scoreOf(tally)] as const),
+  }));
+  if (series.length === 0) return [];
+  const title = `Checks that passed${scored.length > maxLines ? `, ${maxLines} of ${scored.length} datasets` : ""}`;
+  const times = series.flatMap(({ points }) => points.map(([at]) => at));
+  const span = { fromMs: Math.min(...times), untilMs: Math.max(now, ...times) };
+  const picture: Picture = { title, unit: "share", ...span, zone, series, moments: [], bounds: [] };
+  const lines = series.map(({ name, points }) => {
+    const scores = points.map(([, score]) => (score === null ? "-" : `${Math.floor(score * 100)}%`));
+    return `${name}, oldest first: ${scores.join(" ")}`;
+  });
+  return [plotFile(picture, lines.join("\n"))];
 }

@@ -1,13 +1,15 @@
 // Acknowledges each incoming Slack payload, drops duplicates, and routes it to its handler.
 
+import { within } from "../../../core/async/within.ts";
 import type { Json } from "../../../core/json/json.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { refuse } from "../../../core/refusal.ts";
-import { ackBody, answer } from "./answer.ts";
+import { newRequestView } from "../render/form-view.ts";
+import { ackBody, answer, openView } from "./answer.ts";
 import { checkGroupShortcut, isInDirectMessage, movedToBot } from "./between-people.ts";
 import { handleButton } from "./button.ts";
 import { handleCommand } from "./command.ts";
-import type { Ack, InboundService } from "./context.ts";
+import type { Ack, InboundService, SlackContext } from "./context.ts";
 import { decode } from "./decode.ts";
 import { needsIncidentChannel } from "./decode-event.ts";
 import { decodeTimelineEvent } from "./decode-timeline-event.ts";
@@ -15,7 +17,6 @@ import { handleSuggestion, reloadForm } from "./form-pickers.ts";
 import { handleHome } from "./home-tab.ts";
 import type { Incoming, Trigger } from "./incoming.ts";
 import { handleAboutMessage, handleApplyMessage, handleMessage } from "./message.ts";
-import { openNewRequest } from "./new-request.ts";
 import { overloadRefusal } from "./reply-timeout.ts";
 import { handleSubmission } from "./submission.ts";
 
@@ -130,3 +131,14 @@ const notAMember = refuse(
   "Your account belongs to another workspace.",
   "Only full members of this workspace can use the bot. Ask one of them to do it.",
 );
+
+/** The trigger lasts three seconds. Without the list, the form still takes a command line. */
+const verbsMs = 1_500;
+
+/** Handles the global shortcut by opening a form for any command, since a shortcut has no channel. */
+async function openNewRequest(talk: SlackContext, incoming: Extract<Incoming, { kind: "new-request" }>): Promise<void> {
+  const { origin, trigger } = incoming;
+  const verbs = await within(talk.clock, verbsMs, talk.surface.forms?.verbs(origin) ?? Promise.resolve([]), () => []);
+  if (await openView(talk, newRequestView(talk.command, verbs), trigger)) return;
+  if (verbs.length > 0) await openView(talk, newRequestView(talk.command, []), trigger);
+}

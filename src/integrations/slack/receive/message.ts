@@ -1,8 +1,10 @@
 // Handles commands in Slack messages and message shortcuts, with manifests from code blocks, snippets and files.
+import { within } from "../../../core/async/within.ts";
 import type { RequestId } from "../../../core/ids.ts";
-import type { CommandInput, Document } from "../../../core/ports/surface.ts";
+import type { CommandInput, Document, Origin } from "../../../core/ports/surface.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { escapedText } from "../../../core/verbs/command-text.ts";
+import { failureOf, failureText } from "../failure.ts";
 import { authorsOf, readFile } from "../files.ts";
 import { answer } from "./answer.ts";
 import type { SlackContext } from "./context.ts";
@@ -10,7 +12,6 @@ import { deliveryOf } from "./decode.ts";
 import { isCommandText } from "./decode-message.ts";
 import type { FileRef, Incoming } from "./incoming.ts";
 import { askWithTimeout, withReplyTimeout } from "./reply-timeout.ts";
-import { withThreadStatus } from "./thread-status.ts";
 
 type Message = Extract<Incoming, { kind: "message" }>;
 
@@ -97,4 +98,26 @@ async function documentOf(
   }
   const read = await readFile(file, talk.files, command);
   return isRefusal(read) ? read : { text: read.text, authorUserIds: authorsOf(authorUserId, read) };
+}
+
+/** A faster answer costs no call. */
+const quietMs = 700;
+
+/**
+ * Shows "is working…" in a thread of the bot's direct messages, as the agent view has them, while an answer takes time.
+ * The status is a courtesy: an app without the agent view may be refused, and the answer never waits for it.
+ */
+async function withThreadStatus<T>(talk: SlackContext, origin: Origin, work: Promise<T>): Promise<T> {
+  const { channelId, threadTs } = origin;
+  if (threadTs === null || !channelId.startsWith("D")) return work;
+  const early = await within(talk.clock, quietMs, Promise.all([work]), () => null);
+  if (early !== null) return early[0];
+  const set = (status: string) =>
+    talk.clients.urgent.call("assistant.threads.setStatus", { channel_id: channelId, thread_ts: threadTs, status });
+  // Slack clears it when the bot posts a message, but an answer may be ephemeral.
+  void set("is working…")
+    .then(() => Promise.allSettled([work]))
+    .then(() => set(""))
+    .catch((error: unknown) => talk.log.debug("no status in a thread", { why: failureText(failureOf(error)) }));
+  return work;
 }

@@ -1,14 +1,14 @@
 // Sends the files of an answer after it. If Slack rejects a file, its text is posted in parts.
 
-import type { Attachment } from "../../../core/messages/message.ts";
+import { type Attachment, message } from "../../../core/messages/message.ts";
 import type { Origin } from "../../../core/ports/surface.ts";
 import { failureOf, failureText } from "../failure.ts";
 import { type FileDestination, shareFileOnce, uploadOf } from "../files.ts";
 import { directChannelOf, directMessageRetryMs, postOnce, retryOptionsOf } from "../post.ts";
 import { fileAsText } from "../render/file-as-text.ts";
 import { type Fitted, fit, messageBudget } from "../render/fit.ts";
+import { sanitizeMessage } from "../sanitize.ts";
 import type { SlackContext } from "./context.ts";
-import { sayNotDrawn } from "./not-drawn.ts";
 
 /** Somebody is waiting for the file. After this time its text is posted in parts. */
 const fileMs = 20_000;
@@ -54,4 +54,17 @@ async function sayInParts(
     const key = `answer:${place.deliveryKey}:${file.name}:${index}`;
     await postOnce(talk, fit(part, messageBudget), { ...place, key, forMs: directMessageRetryMs });
   }
+}
+
+/** Posts a notice that a plot could not be drawn, where the answer said that it would appear. */
+async function sayNotDrawn(
+  talk: SlackContext,
+  { name, title }: Attachment,
+  place: FileDestination & Pick<Origin, "deliveryKey">,
+): Promise<void> {
+  const says = `The plot “${title}” could not be drawn.`;
+  const next = "Send the command again. If it fails again, the bot's admin finds the reason in its log.";
+  const said = message(says, [{ kind: "text", icon: "warn", text: [`${says} ${next}`] }]);
+  const key = `answer:${place.deliveryKey}:${name}:not-drawn`;
+  await postOnce(talk, fit(sanitizeMessage(said), messageBudget), { ...place, key, forMs: directMessageRetryMs });
 }

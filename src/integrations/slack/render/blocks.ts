@@ -8,7 +8,6 @@ import { limits } from "./limits.ts";
 import { maxListRows, withRows } from "./list.ts";
 import { type ChildBlock, containerBlocks, dataTableBlock, planBlock } from "./newer-blocks.ts";
 import { type BlockContainer, planText } from "./older-blocks.ts";
-import { progressBar } from "./progress.ts";
 import { fitsTableBlock, type Table, tableBlock, tableText } from "./table.ts";
 import { contextElements, richText } from "./text.ts";
 import { visibleLine } from "./visible.ts";
@@ -179,4 +178,18 @@ function joinFlow(
     } else all.push(element);
   }
   return all;
+}
+
+const cells = 10;
+
+/**
+ * `▰▰▰▰▱▱▱▱▱▱ 4/10`, in characters that every phone has. It is full only when all is done, and starts only when
+ * something is.
+ */
+export function progressBar(done: number, total: number): string {
+  const whole = Math.max(0, total);
+  const part = Math.min(Math.max(0, done), whole);
+  const share = whole === 0 ? 0 : (part / whole) * cells;
+  const full = part === whole && whole > 0 ? cells : Math.min(cells - 1, part > 0 ? Math.max(1, Math.floor(share)) : 0);
+  return `${"▰".repeat(full)}${"▱".repeat(cells - full)} ${part}/${whole}`;
 }

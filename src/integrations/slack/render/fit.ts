@@ -3,12 +3,13 @@ import type { KnownBlock } from "@slack/types";
 import type { Attachment, Message, Part, Piece } from "../../../core/messages/message.ts";
 import { keepButtons, leavesOf, mapLeaves } from "../../../core/messages/pieces.ts";
 import { renderParts } from "./blocks.ts";
-import { fallbackText } from "./fallback.ts";
 import { limits } from "./limits.ts";
 import { countRows, maxListRows, withRows } from "./list.ts";
 import { canMove, type MovedTo, moved, partText } from "./move.ts";
 import { type BlockContainer, olderBlocks } from "./older-blocks.ts";
 import { sizeOf } from "./size.ts";
+import { escapeMarkup } from "./text.ts";
+import { visibleLine } from "./visible.ts";
 
 export interface Fitted {
   /** Escaped, for the `text` argument. */
@@ -137,4 +138,16 @@ function lastResort(message: WithoutLists, budget: RenderBudget): Fitted {
     attachments,
     whole: false,
   };
+}
+
+/**
+ * The `text` argument for notifications and screen readers, escaped because Slack parses it. A summary that is too long
+ * ends with a sign that it goes on: the blocks hold the whole.
+ */
+function fallbackText(summary: string): string {
+  const line = visibleLine(summary);
+  if (line === "") return "Countersign";
+  const escaped = escapeMarkup(line);
+  if (escaped.length <= limits.fallbackChars) return escaped;
+  return `${escapeMarkup([...line].slice(0, 400).join(""))} … (see the message)`;
 }

@@ -1,19 +1,22 @@
 // Turns one series into an observation: it completes the runs, judges them, and finds the cause of a new failure.
 import { labelsOf } from "../../../../core/kube/kube.ts";
 import { notice } from "../../../../core/messages/notice.ts";
+import type { Validation } from "../../../../core/records/quality.ts";
 import type { Notice } from "../../../../core/records/watch.ts";
+import { isRefusal } from "../../../../core/refusal.ts";
 import { wordingOf } from "../../../../core/text/wording.ts";
 import { dayMs, minuteMs } from "../../../../core/time/duration.ts";
 import type { Deps } from "../../../../dispatch/deps.ts";
+import { formatValidationResult, hasPassed } from "../../../quality/model/gate.ts";
+import type { Datasets } from "../../../quality/model/port.ts";
 import { datasetsPort } from "../../../quality/port.ts";
 import type { Impact, Observation, TopicContext } from "../../topic.ts";
 import { tryRead } from "../try-read.ts";
 import { type Cause, causeIn, diagnoseCommand } from "./cause.ts";
 import { includesNamespace } from "./of-backups.ts";
 import { seriesMessage, titleOf } from "./render.ts";
-import type { Series } from "./series.ts";
+import { hasEnded, type Run, type Series } from "./series.ts";
 import { deletedFailure, startsWithinMs, stuckRuns } from "./unseen-runs.ts";
-import { withResults } from "./validations.ts";
 import { judge, type Streak } from "./verdict.ts";
 
 /** The `data` of a notice. */
@@ -133,4 +136,36 @@ export function observeGone(open: Notice, now: number): readonly Observation[] {
   if (!expires) return [{ ...ended(open, deleted), message: notice("warn", [`${deleted}.`]) }];
   if (now - streak.last.at < waitsForRunMs) return [];
   return [{ ...ended(open, open.title), message: notice("warn", [`${open.title}. No later run was seen.`]) }];
+}
+
+const maxFindings = 3;
+
+/**
+ * Judges the runs of a validation by their results: a Job may succeed although its checks failed. `denied`: the account
+ * may not read the results. `unread`: it could not just now.
+ */
+async function withResults(datasets: Datasets, series: Series): Promise<Series | "denied" | "unread"> {
+  const results = await datasets.validations(series.source);
+  if (isRefusal(results)) return results.code === "cluster-unreachable" ? "unread" : "denied";
+  const ended = results.ended.map((one) =>
+    runOf(
+      one,
+      series.runs.find(({ name }) => name === one.job),
+    ),
+  );
+  const unfinished = series.runs.filter((run) => !hasEnded(run) && !ended.some(({ name }) => name === run.name));
+  return { ...series, runs: [...ended, ...unfinished], succeededAt: 0 };
+}
+
+/** A result holds only counts and the names of checks. */
+function runOf(result: Validation, job: Run | undefined): Run {
+  const findings = result.tally?.findings.slice(0, maxFindings) ?? [];
+  return {
+    ...job,
+    name: result.job,
+    outcome: hasPassed(result) ? "succeeded" : "failed",
+    startedAt: result.at,
+    endedAt: job?.endedAt ?? result.at,
+    says: [formatValidationResult(result), ...findings.map((one) => `• ${one}`)].join("\n"),
+  };
 }
