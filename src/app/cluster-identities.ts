@@ -1,4 +1,4 @@
-// Holds each cluster's name to the cluster that was accepted under it, and records when another one answers.
+// Pins each cluster's name to the cluster that was accepted under it, and records when a different one answers.
 import { rename } from "node:fs/promises";
 import type { Config } from "../core/config/config.ts";
 import { acceptClusterCommand, formatReplaced, namesOfUid, replacedBy } from "../core/policy/replaced-cluster.ts";
@@ -62,8 +62,8 @@ export class AcceptedClusters {
   }
 
   /**
-   * Returns null if the cluster that answered is the accepted one. `beforeUse` has finished before this process first
-   * says so. Throws if the store is unavailable.
+   * Returns null if the cluster that answered is the accepted one. `beforeUse` finishes before this process first
+   * returns null. Throws if the store is unavailable.
    */
   async check(answered: AnsweredCluster, beforeUse: () => Promise<void>): Promise<Refusal | null> {
     const { cluster, uid } = answered;
@@ -77,7 +77,7 @@ export class AcceptedClusters {
     return null;
   }
 
-  /** What any replica has seen, so that all of them plan the same `policy apply`. */
+  /** Includes what any replica has seen, so that all replicas plan the same `policy apply`. */
   async replaced(): Promise<readonly ReplacedCluster[]> {
     await this.refresh();
     return this.#names.flatMap((cluster) => {

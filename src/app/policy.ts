@@ -51,7 +51,7 @@ export interface AcceptedPolicySettings extends Starting {
   readonly started?: Config;
   /** Reads the file again. */
   readonly reread: () => Config | ConfigErrors;
-  /** Why the bot could not be started with that configuration, such as a variable that is not set; null when it could. */
+  /** Returns why the bot could not start with that configuration, such as an unset variable, or null if it could. */
   readonly unopenable: (config: Config, inForce: Config) => Promise<string | null>;
   readonly log: Pick<Log, "warn">;
   readonly told: () => void;

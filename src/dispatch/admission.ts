@@ -72,7 +72,7 @@ function fieldsOf(
 
 function isOf({ cluster, kind, namespace, name, uid }: ObjectRef, write: Admission): boolean {
   const isSame = write.before === null || textAt(write.before, "metadata", "uid") === uid;
-  // Of a namespace, the API server gives its own name as the namespace.
+  // For a Namespace object, the API server reports its own name as the namespace.
   return (
     isSame &&
     isDeepStrictEqual(

@@ -10,7 +10,7 @@ interface AuditDeps {
   readonly messages: Pick<Messages, "auditLine">;
 }
 
-/** The steps of a request that goes well. Its start, its end, break-glass and whatever else happens are not among them. */
+/** The steps of a request that goes well. They exclude its start, its end, break-glass and anything unusual. */
 const routineCodes: ReadonlySet<AuditCode> = new Set([
   ...(["request.posted", "approvers.asked", "look.started", "look.ended", "vote.cast", "request.approved"] as const),
   ...(["execution.claimed", "write.intended", "write.done", "execution.verified", "run.step"] as const),

@@ -11,7 +11,7 @@ import { formatMinutesToDays } from "../core/time/format-age.ts";
 export interface MembershipFacts {
   readonly groups: readonly GroupConfig[];
   readonly userId: string;
-  /** As Slack's directory and the configuration say. */
+  /** The groups from Slack's directory and the configuration. */
   readonly direct: readonly GroupName[];
   readonly link: Link | null;
   readonly now: number;
@@ -21,12 +21,12 @@ export interface MembershipFacts {
 }
 
 /**
- * `weak`: by Slack's user groups alone, so that it counts below the top tiers. `lapsed`: by a sign-in alone that is too old, so
- * that it gives nothing.
+ * `weak`: known only from Slack's user groups, so it does not count for rules that require sign-in. `lapsed`: known
+ * only from an outdated sign-in, so it gives no rights.
  */
 export type MembershipStrength = "sure" | "weak" | "lapsed";
 
-/** Every group of the person, in the policy's order, each by the surest way in which it is known. */
+/** Returns the person's groups in the policy's order, each with its strongest source. */
 export function membership(
   facts: MembershipFacts,
 ): readonly { readonly group: GroupName; readonly is: MembershipStrength }[] {

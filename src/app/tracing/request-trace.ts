@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { type SpanContext, TraceFlags } from "@opentelemetry/api";
 import type { RequestId } from "../../core/ids.ts";
 
-/** Of the span that stands for the request itself: the parent of votes, executions and verifications. */
+/** Returns the ids of the request's own span, which is the parent of votes, executions and verifications. */
 export function requestTrace(request: RequestId): SpanContext {
   const hex = createHash("sha256").update(`countersign trace ${request}`).digest("hex");
   return {

@@ -142,7 +142,7 @@ function signInCookie(baseUrl: string): SignInCookie {
         .map((pair) => pair.trim())
         .filter((pair) => pair.startsWith(`${name}=`))
         .map((pair) => pair.slice(name.length + 1));
-      // Two of one name: somebody else's may be among them.
+      // If there are two cookies of this name, one may be somebody else's.
       return values.length === 1 && values[0] !== "" ? (values[0] ?? null) : null;
     },
     set: (secret) => `${name}=${secret}; Max-Age=${lastsSeconds}; ${attributes}`,

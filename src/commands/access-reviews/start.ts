@@ -79,7 +79,7 @@ export const startAccessReview = defineChange({
       );
     return { before, terms };
   },
-  // The items are no part of the plan: grants come and go while it waits for votes.
+  // The items are not part of the plan, because grants come and go while it waits for votes.
   decide: ({ before, terms }) =>
     draft({
       title: `Access review of ${formatAccessReviewScope(terms)} by ${terms.reviewers} until ${plainTime(terms.until)} (${terms.id})`,

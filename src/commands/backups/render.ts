@@ -125,5 +125,5 @@ function buttonsOf(system: BackupSystem): readonly Button[] {
 
 const ago = ({ at }: BackupAttempt, now: number): string => `${formatKubectlAge(Math.max(0, now - at))} ago`;
 
-/** Short and on one line, so that an annotation can't pass for a row or a command. */
+/** Shortens the text to one line, so that an annotation can't pass for a row or a command. */
 const quoted = (text: string): string => `“${text.slice(0, 40).replace(/[\s`]+/g, " ")}${text.length > 40 ? "…" : ""}”`;

@@ -40,7 +40,7 @@ export const describe = defineRead({
     const events = await listEvents(cluster, { namespace: live.ref.namespace, involved: live.ref });
     if (isRefusal(events)) return events;
     const lines = events.lines.map((line) => ({ ...line, text: cluster.hide(line.text) }));
-    // The key is random: a tag in this answer tells nothing about the value.
+    // The key is random, so a tag in this answer reveals nothing about the value.
     const object = redactObject(withoutManagers(cluster.hide(live.object)), randomBytes(32));
     const page = args.yaml ? null : await pageOf(cluster, live.ref, object);
     return { live: { ...live, object }, events: { ...events, lines }, page };
@@ -66,7 +66,7 @@ export const describe = defineRead({
 /** More lines than a phone shows at once. */
 const longYaml = 30;
 
-/** Long YAML is folded away where the object's conditions say how it is doing, unless it was asked for. */
+/** Long YAML is folded if the object's conditions show its state, unless the person asked for YAML. */
 function withYaml(object: KubeObject, events: readonly Piece[], isAskedFor: boolean): readonly Piece[] {
   const text = yamlText(object);
   const conditions = isAskedFor || text.split("\n").length <= longYaml ? [] : conditionLines(object);

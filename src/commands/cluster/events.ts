@@ -70,7 +70,7 @@ export const events = defineRead({
   },
 });
 
-/** The default of the API server's --event-ttl. An event that is older than the period shows that it keeps enough. */
+/** The default of the API server's --event-ttl. An event older than the period proves that the server keeps enough. */
 const keptMs = hourMs;
 
 function gapsOf(

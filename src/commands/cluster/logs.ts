@@ -19,7 +19,7 @@ const sinceParam = { usage: "DURATION", summary: "how far back, for example 15m"
 const tailParam = { usage: "N", summary: "how many lines; 200 by default", min: 1, max: 5000 };
 
 interface Facts extends LiveLog {
-  /** Why the cluster has no log, and the log system that has one. */
+  /** Why the cluster has no log, and which log system has one. */
   readonly kept?: { readonly why: string; readonly server: string; readonly warnings: readonly string[] };
 }
 
@@ -118,7 +118,7 @@ function tailWithError(lines: readonly string[]): number {
 
 const shortenedNote = (count: number): string => `Of ${counted(count, "very long line")}, only the start was read.`;
 
-/** “No matching lines” holds only for what was read. */
+/** “No matching lines” is true only of the part that was read. */
 function unsearched({ text, more, shortened }: LogText, pattern: string | undefined): string {
   if (pattern === undefined) return "";
   const older = more ? ` Only its last ${counted(linesOf(text).length, "line")} could be searched.` : "";

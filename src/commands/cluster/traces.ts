@@ -19,7 +19,7 @@ import { tracesMessage } from "./logs/trace-answer.ts";
 
 const since = { usage: "DURATION", summary: "how far to look back, 1h by default" };
 const defaultSinceMs = hourMs;
-/** Few keep traces for longer. */
+/** Few systems keep traces for longer. */
 const maxSinceMs = 30 * dayMs;
 /** Applies to failed and to slow traces separately, so that many failures don't hide what is slow. */
 const maxRows = 5;

@@ -24,9 +24,12 @@ export type RootCause = Ranked & Affected & { readonly harms: readonly Harm[] };
 export interface Diagnosis extends Pick<Facts, "at" | "target" | "unread"> {
   /** `unsure`: something fails, and no single cause is proven. `incomplete`: nothing was found, but not all was read. */
   readonly state: "failing" | "unsure" | "incomplete" | "well";
-  /** All that failed is ready again, and overdue to fail once more. A watch calls it over from then on. */
+  /**
+   * Everything that failed is ready again, and has run past the time of its next expected failure. A watch then ends
+   * its notice.
+   */
   readonly isRecovering: boolean;
-  /** Those of `unread` that tell where the gathering stopped by design. */
+  /** The entries of `unread` that mark where the gathering stopped by design. */
   readonly stopped: readonly string[];
   readonly since: number | null;
   /** The likeliest first. */
@@ -35,7 +38,7 @@ export interface Diagnosis extends Pick<Facts, "at" | "target" | "unread"> {
   readonly risks: readonly Ranked[];
   /** The healthy things around a failing workload that were inspected. */
   readonly unaffected: readonly string[];
-  /** What a rollout of the target still waits for; null where none is under way. */
+  /** What the target's rollout still waits for, or null if none is running. */
   readonly rollout: string | null;
   /** The number of inspected objects, by kind. */
   readonly lookedAt: Readonly<Record<string, number>>;
@@ -126,7 +129,7 @@ function counted({ objects }: Facts): Readonly<Record<string, number>> {
 }
 
 interface Affected {
-  /** The object to fix. A pod's workload stands for the pod. */
+  /** The object to fix. A pod is represented by its workload. */
   readonly subject: Named;
   /** Also pods without a controller. */
   readonly workloads: readonly Named[];

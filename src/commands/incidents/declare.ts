@@ -99,7 +99,7 @@ export const declare = defineOwn({
         ...notice("ok", [
           `${incident.id} is declared: ${title}. The bot creates #${incident.room.name} and invites you.`,
         ]),
-        // Slack does not show a slash command, so whoever typed one is told what was understood.
+        // Slack does not show a slash command, so the person is told how it was understood.
         repeats: commandContext.isPressed === true ? incident.announcedIn : null,
       };
     return notice(

@@ -63,7 +63,7 @@ export const listIncidents = defineRead({
       ],
       plots,
     );
-    // Whoever names no period means the time in which the bot was there.
+    // Without a period, the default is the time since the bot was installed.
     const missed = typed === undefined && kept?.why === "began" ? undefined : kept;
     return withGapsFirst(listed, gapsOf(declared, missed, { now: requestedAt, askedMs: since }));
   },

@@ -74,7 +74,7 @@ export const audit = defineRead({
   },
 });
 
-/** The search stopped before the start of the period. Without one, people expect the newest entries. */
+/** Reports that the search stopped before the start of the period. Without a period, people expect the newest entries. */
 function cutGaps(found: AuditAnswer, period: Period): readonly string[] {
   const { lookedBackTo = null } = found;
   if (lookedBackTo !== null)

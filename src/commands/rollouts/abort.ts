@@ -39,7 +39,7 @@ export const abort = defineChange({
       checkAsApproved(live, commandContext) ??
       draft({
         title: `Abort revision ${state.revision} of ${formatObjectInProse(live.ref)}`,
-        // Not bound to the step: a bad revision that moves on must still be stopped.
+        // The approval is not bound to the step, because a bad revision that advances must still be stopped.
         changes: [statusPatchOf(live, { abort: true }, ["currentPodHash", "stableRS"])],
         goals: [goalOf(live, { after: "abort", hash: state.hash })],
         undo: { kind: "command", invocation: { verb: "retry", args }, says: "Retry from the first step" },

@@ -40,7 +40,7 @@ export const retry = defineChange({
       checkNotPaused(live) ??
       draft({
         title: `Retry revision ${revision} of ${formatObjectInProse(live.ref)}`,
-        // The time tells this abort from the next one.
+        // The time distinguishes this abort from the next one.
         changes: [statusPatchOf(live, { abort: false }, ["currentPodHash", "abortedAt"])],
         goals: [goalOf(live, { after: "retry", hash })],
         undo: { kind: "command", invocation: { verb: "abort", args }, says: "Abort again" },

@@ -54,7 +54,7 @@ export const secrets = defineRead({
   },
 });
 
-/** Failing ones first, then those that were not written for longest. */
+/** Failing Secrets come first, then the least recently written. */
 function listed(found: Survey<SecretInfo>, now: number): Message {
   const all = found.items.toSorted(
     (a, b) => Number(isFailing(b)) - Number(isFailing(a)) || (a.written ?? now) - (b.written ?? now),

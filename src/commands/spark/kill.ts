@@ -67,7 +67,7 @@ function deletionOf({ ref, object }: Live): ObjectChange {
       query: {},
       contentType: "application/json",
       guard: "delete-preconditions",
-      // So the application is gone only when its driver is.
+      // This way the application is gone only when its driver is.
       body: { apiVersion: "v1", kind: "DeleteOptions", propagationPolicy: "Foreground" },
     },
   };

@@ -78,7 +78,8 @@ function inPlace(live: Origin, patch: JsonObject, { requestId, approved = [] }: 
   // A request that needs no approval would be planned again, and stop the run that somebody else has started.
   if (objectChanges(approved).some(({ before }) => textAt(before ?? {}, "status", "submissionID") !== from))
     return refuse("plan-drifted", `${name} has started another run since you asked.`, seeState(ref));
-  // The operator has no call for it: it starts again when the spec changes. The same request changes it only once.
+  // The operator has no rerun call, but restarts the application when its spec changes. One request changes it only
+  // once.
   const mark = { driver: { annotations: { "countersign.dev/rerun": requestId ?? "manual" } } };
   const spec = { ...merged(patch, mark), ...(isSuspended(object) ? { suspend: false } : {}) };
   const schedule = scheduleOf(object);
@@ -99,7 +100,8 @@ function inPlace(live: Origin, patch: JsonObject, { requestId, approved = [] }: 
 function fromSchedule(origin: Origin, { suspend: _suspend, ...spec }: JsonObject, commandContext: CommandContext): Run {
   const { ref, object } = origin;
   const owner = { apiVersion: apiVersionOf(ref.kind), kind: ref.kind.kind, name: ref.name, uid: ref.uid };
-  // Without the operator's label of scheduled runs: it sorts those by name, and would take this one for the newest for ever.
+  // Omit the operator's label for scheduled runs. It sorts those by name, and would always take this one for the
+  // newest.
   const labels = labelsOf(object);
   const metadata = { ...(Object.keys(labels).length === 0 ? {} : { labels }), ownerReferences: [owner] };
   const change = creationFrom(origin, { metadata, spec }, commandContext);

@@ -114,7 +114,7 @@ function settle(typed: TypedArgs, here: SettleContext): TypedArgs | Refusal {
   return { ...typed, from: `${new Date(from).toISOString().slice(0, 19)}Z` };
 }
 
-/** "" stands for the channel of the card. */
+/** "" means the card's channel. */
 async function channelOf(people: People, typed: string | undefined): Promise<string | Refusal> {
   if (typed === undefined) return "";
   const id =

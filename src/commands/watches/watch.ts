@@ -1,4 +1,4 @@
-// `watch`: makes a channel hear of a namespace, a workload or a label, or tells one person when something is healthy.
+// `watch`: subscribes a channel to a namespace, a workload or a label, or notifies one person when something is healthy.
 
 import type { JsonObject } from "../../core/json/json.ts";
 import { resourceName } from "../../core/kube/kube.ts";

@@ -30,7 +30,7 @@ export const emptyScope: ClusterScope = { clusters: [], known: [], label: null, 
 /** The view of a port that is not narrowed to a cluster. */
 export const emptyView: ClusterView = { scope: emptyScope, clusters: [], matcher: null };
 
-/** A server that can't be narrowed to the cluster answers with all of its own. */
+/** If the server can't filter by cluster, the view covers all of its clusters. */
 export function viewOf(scope: ClusterScope, cluster: string | null): ClusterView {
   const { label } = scope;
   if (label === null) return { scope, clusters: scope.clusters, matcher: null };
@@ -53,7 +53,7 @@ function clusterNamed({ aliases, known }: ClusterScope, value: string): string |
   return known.includes(value) ? value : null;
 }
 
-/** `senders`: the servers that these labels may come from. Never guesses between two clusters. */
+/** `senders` are the servers that may have sent these labels. Never guesses between two clusters. */
 export function clusterOfLabels(senders: readonly ClusterScope[], labels: Labels): string | UnknownCluster {
   const read = (label: string): string => (Object.hasOwn(labels, label) ? (labels[label] ?? "") : "");
   const readings = senders.map((scope) => {
@@ -94,7 +94,7 @@ export function mixedWarning(title: string, view: ClusterView): string | null {
   return `${title} may mix data of ${formatClusters(view)}. The bot's admin can set its clusterLabel, or its clusters.`;
 }
 
-/** Refuses where the bot would judge one cluster by data that may be another's. */
+/** Refuses if the bot would judge one cluster by data that may belong to another. */
 export function checkOneCluster(title: string, view: ClusterView): Refusal | null {
   if (mixedWarning(title, view) === null) return null;
   return refuse(

@@ -3,7 +3,7 @@
 import { mapAt } from "../json/json.ts";
 import * as s from "./settings.ts";
 
-/** Enough for an ARN. Zipkin's queries can't quote a space or an equals sign. */
+/** Long enough for an ARN. Zipkin's queries can't quote a space or an equals sign. */
 const aliasPattern = /^[\w.:/@-]{1,200}$/;
 
 const clusterAliases = s.map(

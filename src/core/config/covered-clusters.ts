@@ -1,6 +1,6 @@
 // Derives from a server's settings which clusters it covers, and by which label.
 
-/** What the configuration says about the clusters of one server. */
+/** The configured clusters of one server. */
 export interface ClusterScope {
   /** The clusters whose data it may hold. */
   readonly clusters: readonly string[];
@@ -32,7 +32,10 @@ export function scopeOf(settings: ClusterSettings, known: readonly string[]): Cl
   };
 }
 
-/** The webhook can't tell which Alertmanager calls it, so an alert may come from any of them. Its own `clusters` replace theirs. */
+/**
+ * The webhook can't tell which Alertmanager calls it, so an alert may come from any of them. The webhook's own
+ * `clusters` override theirs.
+ */
 export function webhookSenders(
   own: ClusterSettings,
   alertmanagers: readonly ClusterScope[],

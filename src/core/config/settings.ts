@@ -34,7 +34,7 @@ export interface Schema {
   readonly [check]?: Check;
 }
 
-// Symbols, so that neither JSON nor a validator holds them.
+// These keys are symbols, so that JSON output and the validator ignore them.
 export const oldName: unique symbol = Symbol("old name");
 export const check: unique symbol = Symbol("check");
 const reads: unique symbol = Symbol("reads");
@@ -63,7 +63,7 @@ export type ValueOf<S> = S extends Setting<infer Value> ? Value : never;
 type UnitOf<S> = S extends Setting<unknown, infer In> ? In : "";
 
 interface More extends Schema {
-  /** The key's name in older files, which goes on working. */
+  /** The key's former name, which still works. */
   readonly was?: string;
   readonly check?: Check;
 }
@@ -92,7 +92,7 @@ type HasDefault<M> = M extends Defaulted ? Defaulted : unknown;
 type Named<P extends Settings, K extends keyof P> = {
   readonly [N in K as `${N & string}${UnitOf<P[N]>}`]: ValueOf<P[N]>;
 };
-/** Keys that are required or have a default are there; the others may be. */
+/** Keys that are required or have a default are always present. The others are optional. */
 type ObjectOf<P extends Settings, R> = Flat<
   Named<P, Present<P, R>> & Partial<Named<P, Exclude<keyof P, Present<P, R>>>>
 >;
@@ -150,10 +150,10 @@ export const whole = kind<number>({ type: "integer" });
 export const text = kind<string>({ type: "string", minLength: 1, maxLength: 500 });
 export const file = kind<string>({ type: "string", minLength: 1, maxLength: 4096 });
 export const duration = kind({ type: "string", pattern: durationPattern, minLength: 1, examples: ["15m"] }, ms, "Ms");
-/** The name of an environment variable: secrets never stand in the file. */
+/** The name of an environment variable. The file itself never holds secrets. */
 export const variable = kind<string>({ type: "string", pattern: "^[A-Z][A-Z0-9_]{0,127}$", examples: ["API_TOKEN"] });
 
-/** A list, or one value in its place. */
+/** Accepts a list or a single value. */
 export function namesOf<Name extends string>(more: More = {}) {
   const schema = { type: ["array", "string"], items: { type: "string", minLength: 1, maxLength: 253 } };
   const read = (written: Json) => (typeof written === "string" ? [written] : written) as readonly Name[];

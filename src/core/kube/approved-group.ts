@@ -4,7 +4,7 @@ import { type Installation, objectNameOf } from "./installation.ts";
 
 export const approvedPrefixOf = (installation: Installation): string => objectNameOf(installation, "approved:");
 
-/** Of any bot. Nobody's IdP may name such a group: only an approval gives it. */
+/** Matches the approval groups of any bot. Only an approval may give such a group, never an IdP. */
 export const isApprovedGroup = (name: string): boolean => /^countersign(\.[a-z0-9-]+)?:approved:/.test(name);
 
 export function approvedGroup(role: string, installation: Installation): string {

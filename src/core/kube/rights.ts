@@ -1,7 +1,7 @@
 // Writes Kubernetes RBAC rules as JSON, and finds the rights that open streams.
 import type { JsonObject } from "../json/json.ts";
 
-/** One rule of a Role or ClusterRole, in the cluster's own words (rbac.authorization.k8s.io/v1, PolicyRule). */
+/** One rule of a Role or ClusterRole (rbac.authorization.k8s.io/v1, PolicyRule). */
 export interface RightsRule {
   readonly apiGroups: readonly string[];
   /** With subresources as `pods/log`. */
@@ -12,7 +12,7 @@ export interface RightsRule {
   readonly nonResourceURLs: readonly string[];
 }
 
-/** As a role's `rules` are written; what is empty is left out. */
+/** Formats a rule as in a role's `rules`, without empty fields. */
 export function ruleJson(rule: RightsRule): JsonObject {
   return Object.fromEntries(Object.entries(rule).filter(([, values]) => values.length > 0));
 }
@@ -27,7 +27,7 @@ const streams: readonly (readonly [group: string, resource: string])[] = [
   ["", "nodes/proxy"],
 ];
 
-/** The resources among the rules whose calls are open streams; a wildcard over resources holds them all. */
+/** Returns the rules' resources whose calls open streams. A resource wildcard includes them all. */
 export function streamsIn(rules: readonly RightsRule[]): readonly string[] {
   return streams
     .filter(([group, resource]) =>

@@ -22,7 +22,7 @@ export type ReasonRule =
       readonly also?: readonly { readonly pattern: string; readonly example: string }[];
     };
 
-/** Each list: empty or absent matches all. A `*` stands for any text in every list but `groups`, `risks` and those about people. */
+/** An empty or absent list matches everything. `*` matches any text, except in `groups`, `risks` and the lists about people. */
 export interface Match {
   readonly verbs: readonly string[];
   readonly verbKinds: readonly Question["verbKind"][];
@@ -37,11 +37,11 @@ export interface Match {
   readonly namespaces: readonly string[];
   readonly kinds: readonly string[];
   readonly names: readonly string[];
-  /** All of them; a `*` in a value stands for any text, so `*` asks for the label alone. */
+  /** All must match. `*` in a value matches any text, so a lone `*` only requires the label to exist. */
   readonly labels: Readonly<Record<string, string>>;
   /** At least one of these risk facts. */
   readonly risks: readonly RiskKind[];
-  /** At least one of these, brought by the change itself. */
+  /** The change itself introduces at least one of these risks. */
   readonly newRisks?: readonly RiskKind[];
   /** The change is a commit to one of these. */
   readonly repositories?: readonly string[];
@@ -49,7 +49,7 @@ export interface Match {
   readonly args: Readonly<Record<string, readonly string[]>>;
   /** `issuer#sub` of a sign-in, or a member id of Slack. */
   readonly subjects?: readonly string[];
-  /** Whether an agent asks, or the client ids of those that match. */
+  /** Whether an agent makes the request, or the client ids of the agents that match. */
   readonly agent?: boolean | readonly string[];
   /**
    * The requester's minimum assurance. Only allowing rules check it, so nobody escapes a restriction by not signing in.
@@ -59,16 +59,16 @@ export interface Match {
   readonly onCall?: readonly string[];
   /** Labels that must be absent. */
   readonly withoutLabels?: readonly string[];
-  /** Within one of these. */
+  /** The time is within one of these windows. */
   readonly hours?: readonly WeeklyWindow[];
-  /** Within none of these. */
+  /** The time is outside all of these windows. */
   readonly outside?: readonly WeeklyWindow[];
-  /** On a day of one of these. */
+  /** The day is in one of these calendars. */
   readonly calendars?: readonly Calendar[];
-  /** On no day of any of these. */
+  /** The day is in none of these calendars. */
   readonly outsideCalendars?: readonly Calendar[];
   readonly if?: Condition;
-  /** An ongoing incident of one of these severities. Only rules ask for it. */
+  /** An incident with one of these severities is ongoing. Only rules can use this condition. */
   readonly incident?: readonly Severity[];
   readonly ci?: CiCondition;
   readonly quality?: GateCondition;
@@ -78,10 +78,10 @@ export interface Match {
   readonly beneficiary?: PersonMatch;
 }
 
-/** What a rule asks of one person. */
+/** A rule's conditions on one person. */
 export type PersonMatch = Pick<Match, "groups" | "subjects" | "assurance" | "onCall">;
 
-/** A CEL expression (https://github.com/google/cel-spec) over what docs/policy/policy.md lists. */
+/** A CEL expression (https://github.com/google/cel-spec) over the variables in docs/policy/policy.md. */
 export interface Condition {
   readonly expression: string;
   /** IANA zone of `now`. */

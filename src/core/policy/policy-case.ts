@@ -19,7 +19,7 @@ export interface SimulatedRequest extends Omit<Question, "verbKind" | "who" | "b
   /** Absent: none is open. */
   readonly incident?: SimulatedIncident;
   readonly who: SimulatedPerson;
-  /** The client id of the agent that asks for them. */
+  /** The client id of the agent that makes the request for the person. */
   readonly agent?: string;
   /** Absent: the person whom the arguments name, as in a grant, or else the requester. */
   readonly beneficiary?: SimulatedPerson;
@@ -46,14 +46,14 @@ export interface SimulatedPerson {
   readonly onCall?: readonly string[];
 }
 
-/** What is left out of an expectation may be anything. */
+/** A field that is left out matches anything. */
 export type Expectation =
   | { readonly kind: "allow" }
   /** The rule or freeze that denies, or the code of the refusal where no rule does; null: whatever denies. */
   | { readonly kind: "deny"; readonly by: string | null }
   | {
       readonly kind: "approvals";
-      /** In words, as `why` says them: "1 of platform and 1 of payments-leads". */
+      /** As `why` prints it: "1 of platform and 1 of payments-leads". */
       readonly need?: string;
       /** All rules that require approvals, in any order. */
       readonly rules?: readonly string[];

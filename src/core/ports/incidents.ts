@@ -25,10 +25,10 @@ export interface KnownAlert {
 }
 
 export interface IncidentReads {
-  /** Maps those of the requests that are private, even pruned ones, to their incidents. */
+  /** Maps the private requests among these, even pruned ones, to their incidents. */
   ofPrivate(requests: readonly string[]): Promise<ReadonlyMap<RequestId, string>>;
   get(id: string): Promise<Incident | null>;
-  /** By its channel, or by a former one. */
+  /** Finds an incident by its current or a former channel. */
   inChannel(channelId: string): Promise<Incident | null>;
   /** Newest first. */
   list(filter: IncidentFilter): Promise<readonly Incident[]>;
@@ -61,7 +61,7 @@ export interface IncidentWrites {
   put(incident: Incident): Promise<void>;
   /** Replaces the incident's entry with the same key. */
   putEntry(entry: TimelineEntry): Promise<void>;
-  /** Each key at most once. */
+  /** Each key may appear at most once. */
   putAlerts(alerts: readonly KnownAlert[]): Promise<void>;
   moveAlerts(from: string, to: string): Promise<void>;
   /** A version is never replaced: adding it twice fails the transaction. */

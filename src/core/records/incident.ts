@@ -26,12 +26,12 @@ export type SeveritySource =
   /** The default, or what the label of an alert suggests. */
   | { readonly kind: "proposed" }
   | { readonly kind: "person"; readonly person: PersonRef }
-  /** Listed in `incidents.alerts.trusted`, and sent to the webhook. Once it has stopped firing it gives no powers. */
+  /** The alert is listed in `incidents.alerts.trusted`, and was sent to the webhook. Once it stops firing it gives no powers. */
   | {
       readonly kind: "alert";
       readonly name: string;
       readonly hasStopped?: true;
-      /** As in the alert. Its incident covers the whole cluster, which is more than its label names. */
+      /** Copied from the alert. The incident then covers the whole cluster, not only this namespace. */
       readonly exporterNamespace?: string;
     };
 
@@ -51,7 +51,7 @@ export interface IncidentChannel {
   /** The channel that gets the incident's messages if Slack refuses to create its own. */
   readonly fallback: string | null;
   readonly topic: string;
-  /** Whom Slack was asked to invite. */
+  /** The people whom the bot asked Slack to invite. */
   readonly invited: readonly string[];
   /** Set before Slack is asked to archive it. */
   readonly isArchived: boolean;
@@ -107,7 +107,7 @@ export interface Incident {
   readonly alert: FiredAlert | null;
   /** Counts of the alerts that the webhook delivered. */
   readonly alerts: { readonly all: number; readonly firing: number };
-  /** Each alert with its object, as the channel was told. The newest 100. */
+  /** The newest 100 alerts that were posted in the channel, each with its object. */
   readonly toldAlerts?: readonly string[];
   readonly flapping?: Flapping;
   /** The messages of its calls since it was opened, so that they stay up to date. */
@@ -116,7 +116,7 @@ export interface Incident {
   readonly truncatedGroups?: readonly string[];
   /** The other namespaces in which its diagnoses found a cause. */
   readonly otherNamespaces?: readonly string[];
-  /** What its plot takes from the diagnosis. `key` names the channel, opening and service that were diagnosed. */
+  /** The diagnosis results that its plot uses. `key` names the channel, opening and service that were diagnosed. */
   readonly diagnosed?: {
     readonly key: string;
     readonly hasPlot: boolean;
@@ -138,9 +138,9 @@ export interface Incident {
     readonly version?: number;
   } | null;
   readonly checklist: { readonly name: string; readonly items: readonly ChecklistItem[] } | null;
-  /** How many steps of the escalation are taken, and when the last was. */
+  /** How many escalation steps have been taken, and when the last one was. */
   readonly escalation: { readonly steps: number; readonly at: number };
-  /** The last one. Earlier releases did not store `sentTo`, its channel. */
+  /** The last stakeholder update. Earlier releases did not store its channel, `sentTo`. */
   readonly update: { readonly at: number; readonly text: string; readonly sentTo?: string } | null;
   /** When something last happened that stakeholders care about. */
   readonly changedAt: number;
@@ -149,7 +149,7 @@ export interface Incident {
   readonly bound?: readonly RequestId[];
   readonly report?: ReportState;
   readonly linked: readonly string[];
-  /** Those that were merged into it. */
+  /** The incidents that were merged into this one. */
   readonly merged: readonly string[];
   readonly mergedInto: string | null;
   readonly followUps?: readonly FollowUp[];
@@ -223,7 +223,7 @@ export const summaryKey = ({ room }: Incident): string => `summary:${room.name}`
 
 export const isWorse = (one: Severity, than: Severity): boolean => severities.indexOf(one) < severities.indexOf(than);
 
-/** Where its messages go; null while Slack has not created the channel, and once that is archived. */
+/** Returns the channel for its messages. null before Slack has created the channel, and after it is archived. */
 export function channelOf({ room }: Incident): string | null {
   return room.isArchived ? null : (room.channelId ?? room.fallback);
 }

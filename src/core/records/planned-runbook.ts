@@ -9,7 +9,7 @@ import type { Timing } from "../time/timing.ts";
 export interface RunbookChange {
   readonly kind: "procedure";
   readonly title: string;
-  /** null for a single scheduled command, and for steps that a verb has put together. */
+  /** null for a single scheduled command, and for steps that a verb has assembled. */
   readonly runbook: Pick<Runbook, "name" | "version" | "digest"> | null;
   readonly values: Readonly<Record<string, string>>;
   readonly account: string;
@@ -20,20 +20,20 @@ export interface RunbookChange {
 }
 
 export interface Repeat {
-  /** With its targets in full. */
+  /** The command with its targets fully resolved. */
   readonly command: string;
   readonly timing: Timing;
   readonly endsAt: number;
-  /** After an outage. */
+  /** What to do with a run that was missed during an outage. */
   readonly missed: "skip" | "catch-up";
   /** A calendar of the policy, on whose days it does not act. */
   readonly except: string | null;
   readonly replaces: RequestId | null;
-  /** Its first times, as of the request. */
+  /** The first run times, as computed when it was requested. */
   readonly times: readonly number[];
 }
 
-/** A command, taken apart. `{{run}}` may stand in its texts. */
+/** A parsed command. Its texts may contain `{{run}}`. */
 export interface Command {
   readonly verb: string;
   readonly typed: Readonly<Record<string, string>>;
@@ -44,13 +44,13 @@ export interface Command {
 export type Work =
   | { readonly kind: "command"; readonly command: Command }
   | { readonly kind: "undo-of"; readonly position: number }
-  /** Until a schedule's time to go back. */
+  /** Waits until the schedule's undo time. */
   | { readonly kind: "until-back" }
   | Pause;
 
 export interface Step extends Pick<RunbookStep, "name" | "timeoutMs" | "onFailure" | "gate"> {
   readonly role: "step" | "undo" | "finally";
-  /** Of an undo: the position of the step that it takes back. */
+  /** For an undo: the position of the step that it reverts. */
   readonly of?: number;
   readonly work: Work;
   /** A description that does not depend on the current state. */
@@ -62,9 +62,9 @@ export interface Step extends Pick<RunbookStep, "name" | "timeoutMs" | "onFailur
 export interface ApprovedStep extends Step {
   /** Which objects, clusters and systems it may change, each with its uid. */
   readonly reach: readonly string[];
-  /** What it would do now. For showing only. */
+  /** What the step would do now. For display only. */
   readonly today: string;
-  /** What the policy is asked; null where it neither reads nor changes anything. */
+  /** The question for the policy. null if the step neither reads nor changes anything. */
   readonly asks: StepQuestion | null;
   /** The same question under the other verbs whose rules apply to it. */
   readonly alsoAsks?: readonly StepQuestion[];

@@ -1,4 +1,4 @@
-// Types for what the bot tells approvers about a request beside its plan. None of it is in the digest.
+// Types for the context that approvers see next to a request's plan. None of it is in the digest.
 
 import type { Access } from "../kube/access.ts";
 import type { Text } from "../messages/message.ts";
@@ -6,10 +6,10 @@ import type { Target } from "../verbs/params.ts";
 import type { Severity } from "./incident-status.ts";
 
 export interface RequestContext {
-  /** As it was when the request was made. Never a private one. */
+  /** The incident as it was when the request was made. Never a private one. */
   readonly incident?: IncidentBrief;
   readonly finding?: StoredFinding;
-  /** What all readers of the card may read about the target. They hold for this version of the plan only. */
+  /** Facts about the target that all readers of the card may see. They apply only to this version of the plan. */
   readonly lookups?: Lookups & { readonly version: number };
 }
 
@@ -20,7 +20,7 @@ export interface IncidentBrief {
   readonly channelId: string | null;
 }
 
-/** What somebody must be allowed in order to be shown a fact. */
+/** The rights that somebody needs in order to see a fact. */
 export interface ReadRights {
   /** The read that would show it. The policy must allow that on the target. */
   readonly verb: "status" | "changes" | "diagnose";
@@ -36,7 +36,7 @@ export interface Guarded {
   readonly needs: readonly ReadRights[];
 }
 
-/** What one of the bot's own diagnoses found. Only `onCard` may be shown without asking for the reader's rights. */
+/** The result of one of the bot's own diagnoses. Only `onCard` may be shown without checking the reader's rights. */
 export interface StoredFinding {
   readonly at: number;
   /** It is about the incident, and the diagnosis did not offer the requested command. */
@@ -58,6 +58,6 @@ export interface Lookups {
 
 export interface LookupLine {
   readonly text: Text;
-  /** It is bad news, or it is not known. */
+  /** The fact is unfavourable or unknown. */
   readonly isWarning: boolean;
 }

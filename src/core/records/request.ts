@@ -82,15 +82,15 @@ interface AskedApprovers {
   readonly putOff?: { readonly ring: number; readonly until: number };
 }
 
-/** Who gets a direct message about the request as soon as its card is posted, or got one since. */
+/** The people who get a direct message about the request when its card is posted, or got one since. */
 export interface Called {
   readonly people: readonly PersonRef[];
   /**
-   * Why there is nobody. `rule`: it says `ping: none`. `hours`: approvals do not count yet. `unknown`: the bot knows of
-   * nobody whose approval would count.
+   * Why nobody is notified. `rule`: the rule has `ping: none`. `hours`: approvals do not count yet. `unknown`: the bot
+   * knows nobody whose approval would count.
    */
   readonly skipReason?: "rule" | "hours" | "unknown";
-  /** Of the P0 or P1 for which they were called. */
+  /** The severity of the P0 or P1 incident for which they were notified. */
   readonly severity?: Severity;
   /** These people get a new message, which notifies them, even if they got one a moment ago. */
   readonly alerted?: { readonly at: number; readonly userIds: readonly string[] };
@@ -117,13 +117,13 @@ export interface StepRecord {
   readonly auditId: string | null;
 }
 
-/** What a step says where its state says it all. */
+/** The default text of a step whose state needs no explanation. */
 export const writtenAsApproved = "Written as approved.";
 
 export interface Execution {
-  /** Names the process that holds it; a new start of the same process has a new name. */
+  /** Names the process that holds the claim. A restarted process has a new name. */
   readonly runner: string;
-  /** Goes up with each claim; a write with an older fence is not made. */
+  /** Increases with each claim. A write with an older fence is not made. */
   readonly fence: number;
   readonly leaseUntil: number;
   readonly startedAt: number;
@@ -170,13 +170,13 @@ export interface Request {
   readonly proposed?: Proposed;
   /** The incident in whose channel it, or the request that it descends from, was requested. */
   readonly incident?: string;
-  /** Of a private incident: who has a copy of its card in a direct message. */
+  /** For a private incident: the people who have a copy of the card in a direct message. */
   readonly directTo?: readonly string[];
   /** Slack refused the file of its card, so the approval form holds the whole diff. */
   readonly diffInForm?: true;
   /** How often its card moved to another channel. */
   readonly moves?: number;
-  /** Of a private incident: what its plan has in place of the reason. */
+  /** For a private incident: the text that replaces the reason in the plan. */
   readonly reasonInPlan?: string;
   readonly powers?: IncidentPowers;
   /** The incident with which its grant or silence ends. */
@@ -215,11 +215,11 @@ export interface Request {
   readonly execution: Execution | null;
   /** Whether the change helped. Absent in older requests, and where no workload is checked. */
   readonly afterChange?: AfterChange;
-  /** How the undo in its plan stands. Absent until it is claimed. */
+  /** The state of the plan's undo. Absent until the request is claimed. */
   readonly autoUndo?: AutoUndo;
   /** Set if the bot requested it, as the undo that was approved with another request. */
   readonly undoes?: UndoneChange;
-  /** Of a request of the approval service, once it is decided. */
+  /** For a request of the approval service: its signed statement, once it is decided. */
   readonly statement?: Statement;
   /** Absent until somebody is asked. */
   readonly asked?: AskedApprovers;
@@ -227,7 +227,7 @@ export interface Request {
   readonly called?: Called;
   /** When its requester reminded the approvers, which is possible once. */
   readonly remindedAt?: number;
-  /** Absent while nobody looks. */
+  /** Absent unless somebody is reviewing it. */
   readonly looking?: readonly Looking[];
   /** When the plan's next stage was asked for, or refused; absent until then, and where nothing follows. */
   readonly followUpAskedAt?: number;
@@ -241,7 +241,7 @@ export interface Request {
   readonly restoredAt?: number;
   /** Whether something keeps it from starting; `says` names that. Only meaningful while it is approved. */
   readonly onHold?: boolean;
-  /** One sentence about the end, or what it waits for. */
+  /** One sentence about the outcome, or about what the request waits for. */
   readonly says: string;
   /** Its secret values can't be decrypted with the store's key, so it can only be cancelled. Never stored. */
   readonly isUnreadable?: true;
@@ -273,7 +273,7 @@ export function isUnmerged({ plan, execution }: Request): boolean {
   return change?.kind === "commit" && change.delivery === "pullRequest" && !other && !execution?.commit?.landed;
 }
 
-/** When it began to change something, or null. A pull request does so with its merge. */
+/** Returns when the request began to change something, or null. For a pull request, that is the merge. */
 export function changedAtOf(request: Request): number | null {
   const { plan, execution } = request;
   if (execution === null || isUnmerged(request)) return null;

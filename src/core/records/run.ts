@@ -21,14 +21,14 @@ export interface Run {
   readonly title: string;
   readonly requester: PersonRef;
   readonly channelId: string;
-  /** Runs that share one of these go one after another. */
+  /** Runs that share a key run one after another. */
   readonly keys: readonly string[];
   readonly state: RunState;
   readonly startedAt: number;
   readonly endedAt: number | null;
-  /** Of a schedule with `until`. */
+  /** The undo time of a schedule with `until`. */
   readonly backAt: number | null;
-  /** How many steps there are, without undos and what always runs. */
+  /** The number of steps, without undos and `finally` steps. */
   readonly total: number;
   readonly turn: CurrentStep;
   /** Set when the run fails or is stopped. After that only undos and `finally` steps run. */
@@ -38,7 +38,7 @@ export interface Run {
    * did.
    */
   readonly takeover?: { readonly until: number; readonly by: PersonRef | null };
-  /** Steps that changed something which was not taken back, by position. */
+  /** The positions of the steps whose changes have not been undone. */
   readonly standing: readonly number[];
   /** The newest results, for its message. */
   readonly recent: readonly Pick<StepResult, "name" | "role" | "outcome" | "says">[];
@@ -62,7 +62,7 @@ export interface RunInterruption {
 export interface CurrentStep extends Pick<Step, "name" | "role"> {
   readonly position: number;
   readonly since: number;
-  /** What it does or waits for. */
+  /** Describes what the run is doing or waiting for. */
   readonly says: string;
   /** When it fails, and what happens then. */
   readonly deadline?: { readonly at: number; readonly next: string } | undefined;
@@ -72,11 +72,11 @@ export interface CurrentStep extends Pick<Step, "name" | "role"> {
   readonly tries: number;
   /** When it is given up, once it was seen beyond its deadline. */
   readonly givenUpAt?: number | undefined;
-  /** Of a metric: since when it is within its bounds, and when it was last seen so. */
+  /** For a metric step: since when the value has been within bounds, and when that was last seen. */
   readonly holds?: { readonly since: number; readonly seenAt: number } | undefined;
   /** The step is refused for the person whom the run acts for. */
   readonly needsTakeover?: true | undefined;
-  /** Of a question: null while it is open, then who confirmed. */
+  /** For a question step: who confirmed it, or null while it is open. */
   readonly confirmedBy?: string | null;
 }
 
@@ -87,7 +87,7 @@ export interface StepResult extends Pick<Step, "name" | "role"> {
   readonly request?: RequestId;
   /** Where something was, or may have been, written. */
   readonly changed?: StepChanges;
-  /** Nobody has seen its Job end. */
+  /** Its Job may still be running, because its end was not seen. */
   readonly mayGoOn?: true;
   /** The end of a Job's log, redacted. */
   readonly output?: Output;
@@ -96,7 +96,7 @@ export interface StepResult extends Pick<Step, "name" | "role"> {
 export interface StepChanges {
   readonly undo: Invocation | null;
   readonly uids: readonly string[];
-  /** What a `scale` has set. */
+  /** The replicas that a `scale` step has set. */
   readonly replicas?: number;
 }
 

@@ -18,7 +18,7 @@ export interface Param<T> {
   readonly read: (text: string | undefined) => T | Refusal;
   /** The keyword before it, as in `on TARGET` or `for DURATION`. It identifies the parameter in any position. */
   readonly after?: string;
-  /** For `rest`: a text in another language, such as PromQL, whose quotes, spaces and single dashes are its own. */
+  /** For `rest`: text in another language, such as PromQL. Its quotes, spaces and single dashes are kept. */
   readonly isAsTyped?: true;
   /** For `rest`: free text, in which only the verb's own flags count as flags. */
   readonly isProse?: true;
@@ -31,7 +31,7 @@ export interface Param<T> {
   readonly isAlone?: true;
   /** For a flag: a first word that matches this pattern is its value. */
   readonly bare?: RegExp;
-  /** For a flag: its value is a list with commas between, so repeating it adds to the list. */
+  /** For a flag: its value is a comma-separated list, so repeating it adds to the list. */
   readonly isList?: true;
   /** For a list: words that no other parameter takes are added to it if they are valid, as in `watch shop problems`. */
   readonly takesLeftOver?: true;
@@ -61,7 +61,7 @@ export interface TargetSpec {
   readonly mayBeGone?: true;
   /** In `staging/checkout`, the first part may be a cluster as well as a namespace. */
   readonly mayBeginWithCluster?: true;
-  /** `--cluster` may name several, or `all`. The target is that of the first which has it. */
+  /** `--cluster` may name several clusters, or `all`. The target is taken from the first cluster that has it. */
   readonly isInSeveralClusters?: true;
   /** Names a raw-text parameter whose last word is this target, if that word names one. Quoted text stays text. */
   readonly endsText?: string;
@@ -78,7 +78,7 @@ export type Target =
   | { readonly kind: "cluster"; readonly cluster: string }
   | { readonly kind: "everything" };
 
-/** The cluster that it is in; null for everything. */
+/** Returns the target's cluster, or null if the target is everything. */
 export function clusterIn(target: Target): string | null {
   if (target.kind === "everything") return null;
   return target.kind === "object" ? target.object.cluster : target.cluster;
@@ -135,7 +135,7 @@ export function onOff(summary: string): Param<boolean> {
 /** A whole number within bounds, both included. */
 export function wholeNumber(help: ParamHelp & { readonly min: number; readonly max: number }): Reader<number> {
   return (text) => {
-    // One spelling each: a rule about “0” must not be passed by “00”.
+    // Each number has one spelling, so that “00” can't bypass a rule about “0”.
     const value = /^(0|[1-9]\d{0,8})$/.test(text) ? Number(text) : Number.NaN;
     if (value >= help.min && value <= help.max) return value;
     return refuse(

@@ -5,7 +5,7 @@ import { isRefusal, refuse } from "../refusal.ts";
 import { parseDuration } from "../time/duration.ts";
 import type { ArgsOf, Params } from "./params.ts";
 
-/** `90s 15m 1h30m 3d` in milliseconds; nothing else, so that no two people read it differently. */
+/** Parses `90s`, `15m`, `1h30m` or `3d` into milliseconds. Other spellings are refused, because they could be ambiguous. */
 export function readDuration(text: string): number | Refusal {
   return (
     parseDuration(text) ?? refuse("bad-argument", `“${text}” is not a duration.`, "Write it like 90s, 15m, 2h or 3d.")

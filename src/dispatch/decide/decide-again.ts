@@ -33,7 +33,7 @@ export async function decideAgain(
       `The command “${request.invocation.verb}” no longer exists.`,
       "List of commands: `/ops help`",
     );
-  // It changes nothing, and the runbook says who approves it.
+  // The step changes nothing, and the runbook defines who approves it.
   if (action.name === approvalStepVerb) return { kind: "allow", rules: [], because: [], policy: deps.policy().digest };
   const whole = withTypedAs(request.plan, plan);
   const about = await questionAbout(deps, { action, invocation: request.invocation }, whole, {

@@ -11,7 +11,7 @@ import { refuse } from "../../core/refusal.ts";
 import type { Deps } from "../deps.ts";
 
 export function ongoingIncidents({ incidents }: { readonly incidents: IncidentReads }): Promise<readonly Incident[]> {
-  // Reopened ones can exceed the limit for new ones.
+  // Reopened incidents can exceed the limit for new ones.
   return incidents.list({ states: ongoingStates, limit: 5 * maxOngoingIncidents });
 }
 

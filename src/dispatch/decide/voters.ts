@@ -12,11 +12,11 @@ export interface VoterLookup {
   readonly eligibilities: ReadonlyMap<HumanId, RequestStatus>;
   /** Everybody who was looked up, found or not. */
   readonly userIds: ReadonlySet<string>;
-  /** Set if somebody's identity could not be looked up. Whatever depends on them must wait. */
+  /** Set if somebody's identity could not be looked up. Anything that depends on them must wait. */
   readonly unknown: Refusal | null;
 }
 
-/** Looks up everybody with a standing vote, and `alsoUserId`. Former members are left out, so they do not count. */
+/** Looks up everybody with an active vote, and `alsoUserId`. Former members are left out, so they do not count. */
 export async function lookUpVoters(people: People, request: Request, alsoUserId?: string): Promise<VoterLookup> {
   const userIds = new Set(votersOf(request));
   if (alsoUserId !== undefined) userIds.add(alsoUserId);

@@ -8,7 +8,7 @@ import type { Deps } from "../deps.ts";
 
 export type View = Pick<Deps, "freezesNow" | "clock" | "log">;
 
-/** The freezes as they hold, which is more than is stored while a renamed cluster has not answered. */
+/** Returns the effective freezes. While a renamed cluster has not answered, they cover more than the stored ones. */
 export async function freezesOrRefusal(deps: View): Promise<readonly StoredFreeze[] | Refusal> {
   const seen = await snapshotOrRefusal(deps);
   return isRefusal(seen) ? seen : asTheyHold(seen);

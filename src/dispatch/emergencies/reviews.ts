@@ -48,7 +48,7 @@ function concernedBy({ requester, beneficiary, authors }: Request): readonly Per
   return [requester, ...(beneficiary === undefined ? [] : [beneficiary]), ...authors];
 }
 
-/** One message each, at once, to channels and people alike. */
+/** Sends one message at once to each channel and person. */
 export async function notifyBreakGlassUsed(
   tx: Tx,
   request: Request,
@@ -63,7 +63,7 @@ interface ReviewNotification {
   readonly message: Message;
 }
 
-/** A person's id as the channel reaches them directly: docs.slack.dev/reference/methods/chat.postMessage, "Channels". */
+/** Posting to a person's id sends them a direct message: docs.slack.dev/reference/methods/chat.postMessage, "Channels". */
 async function notifyEach(tx: Tx, review: Review, { to, about, message }: ReviewNotification): Promise<void> {
   for (const channelId of new Set(to)) {
     const key = `break-glass:${about}:${review.id}:${channelId}`;

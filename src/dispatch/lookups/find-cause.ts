@@ -16,8 +16,8 @@ import { type Diagnosed, keyOfObject, recallDiagnoses } from "./diagnoses.ts";
 import type { DiagnoseAs } from "./finding-for-voter.ts";
 
 /**
- * Outside an incident, only a cause for which this very command was offered. A command that was typed there has no
- * finding, and costs nothing here.
+ * Outside an incident, it finds only a cause for which this exact command was offered. A typed command has no finding
+ * there, and costs nothing.
  */
 export async function findCause(handling: CommandDeps, understood: ResolvedCommand): Promise<Diagnosed | null> {
   const { input, invoked, commandContext } = understood;
@@ -69,7 +69,7 @@ function isWell({ deps }: CommandDeps, object: ObjectRef): boolean {
   return overview?.workloads[0]?.health === "healthy" && overview.troubled.length === 0;
 }
 
-/** For targets in full, so that no channel's defaults apply. */
+/** Takes fully qualified targets, so that no channel's defaults apply. */
 export const diagnoseFor =
   (handling: CommandDeps): DiagnoseAs =>
   (commandContext, target) => {

@@ -1,4 +1,5 @@
-// Gathers the context of a new request for its card. The request waits a moment for it; what comes later is added then.
+// Gathers the context of a new request for its card.
+// The request waits briefly for it, and slower parts are added later.
 
 import { within } from "../../core/async/within.ts";
 import { channelOf, type Incident } from "../../core/records/incident.ts";
@@ -81,7 +82,7 @@ async function gather(deps: Deps, request: Request, findCause?: FindCause): Prom
   return Object.assign({}, ...parts);
 }
 
-/** If the process dies before this, the card stays without it. The form looks up by itself. */
+/** If the process dies before this, the card stays without the context. The form does its own lookup. */
 async function addContext(deps: Deps, { id }: Request, rest: RequestContext): Promise<void> {
   if (Object.keys(rest).length === 0) return;
   const next = await deps.store.transact(async (tx) => {

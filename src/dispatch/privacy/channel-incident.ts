@@ -63,7 +63,7 @@ export async function hasFallbackIncident(deps: Pick<Deps, "store" | "clock">, c
   }
 }
 
-/** These verbs answer about the requester, or repeat what the channel has seen. */
+/** These verbs answer about the requester, or repeat what the channel has already seen. */
 const personal: readonly string[] = [
   "help",
   "whoami",

@@ -14,7 +14,7 @@ import { belongsTo, idOnly } from "./messages.ts";
 import { isParty } from "./of-request.ts";
 import { directKey } from "./private-cards.ts";
 
-/** So many requests are remembered as belonging to no incident. That never changes, so their messages cost no read. */
+/** How many requests are cached as belonging to no incident. That never changes, so their messages cost no read. */
 const maxPublicCached = 10_000;
 
 export function guardedStore(store: Store): Store {
@@ -40,7 +40,7 @@ export function guardedStore(store: Store): Store {
 }
 
 async function put(tx: Tx, given: OutboxMessage, id: RequestId): Promise<void> {
-  // Its incident may become private at any time, and what is held then would still be posted in public.
+  // Its incident may become private at any time, and a held message would then still be posted in public.
   const { routine: _, ...one } = given;
   const of = (await tx.incidents.ofPrivate([id])).get(id);
   if (of === undefined) return tx.outbox.put(one);
@@ -55,7 +55,7 @@ function routed(one: OutboxMessage, incident: Incident, request: Request | null)
   const incidentChannel = channelOf(incident);
   if (channelId === incidentChannel || (request !== null && isParty(request, channelId))) return [one];
   if (!incident.formerChannels.includes(channelId)) return [{ ...one, message: reduced(one, incident) }];
-  // Under its old key a living message would be updated where it stands.
+  // Under its old key, a living message would be updated in its old channel.
   return incidentChannel === null
     ? []
     : [{ ...one, key: `moved:${incidentChannel}:${one.key}`, to: { channelId: incidentChannel, thread: null } }];

@@ -122,7 +122,7 @@ async function store(deps: SignInDeps, tx: Tx, of: Stored): Promise<void> {
   for (const link of ends) if (!(await tx.links.replace(link, link.revision - 1))) throw new Overtaken();
   const isWritten = kind === "refresh" ? tx.links.replace(made, made.revision - 1) : tx.links.insert(made);
   if (!(await isWritten)) throw new Overtaken();
-  // The token before it is not revoked: some providers would revoke the new one with it.
+  // The previous token is not revoked, because some providers would revoke the new one with it.
   if (proven.refreshToken !== undefined)
     await tx.refreshTokens.put(made, { token: proven.refreshToken, claimedUntil: 0 });
   if (kind === "refresh" && person.isLapsed === true) await scheduleRecounts(tx, deps.clock.now());

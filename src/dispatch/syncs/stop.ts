@@ -21,12 +21,12 @@ import { startedSyncOf, stopClaim } from "./started.ts";
 const pollMs = 3_000;
 const recheckMs = 15_000;
 const slowPollMs = 60_000;
-/** After this long, people are told that the sync has not stopped, and the job comes less often. */
+/** After this long, people are told that the sync has not stopped, and the job runs less often. */
 const expectedWithinMs = 2 * minuteMs;
 /** A controller that writes the status in between makes a write stale. */
 const maxAttempts = 5;
 
-/** It comes again until a read shows that the sync is over. Doing it twice stops it once. */
+/** The job repeats until a read shows that the sync is over. It is idempotent. */
 export async function stopSync(deps: Deps, job: Job): Promise<undefined | { readonly againAt: number }> {
   const request = await deps.store.requests.get(job.request);
   const sync = request && startedSyncOf(request);
@@ -54,7 +54,7 @@ async function tryToStop(deps: Deps, stopping: Stopping): Promise<"over" | "stop
     const step = nextStopStep(isSame ? fresh : {}, token, deps.clock.now());
     if (step.kind === "terminating") return "under-way";
     if (step.kind === "over") {
-      // The call may still be on its way. A new version of the object keeps it from landing.
+      // The call may still be in flight. Bumping the object's version makes it fail.
       const fenced = isSame && mayLandLate(request) && (await fence(cluster, { change: { object }, fresh, request }));
       if (fenced && fenced.kind === "refused") return fenced.refusal;
       if (fenced && fenced.kind !== "written") continue;
@@ -83,7 +83,7 @@ const callOf = (object: ObjectRef, body: JsonObject): Call => ({
   guard: "body-metadata",
 });
 
-/** With the rights that started the sync. They outlast the requester's membership and sign-in. */
+/** Uses the rights that started the sync. They outlast the requester's membership and sign-in. */
 async function clusterAs(deps: Deps, request: Request, { cluster }: ObjectRef): Promise<Cluster | Refusal> {
   const stored = request.execution?.as;
   const person = stored ?? (await requesterOf(deps, request));

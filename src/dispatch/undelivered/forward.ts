@@ -83,7 +83,7 @@ function withReason({ row, reason, incident }: Dropped, request: Request | null)
   // Only Slack says who is in a private incident, and the bot may have missed that this person left.
   if (incident?.isPrivate === true && request === null)
     return message(`A message of ${incident.id} was not posted`, [why]);
-  // Nothing else of a message that Slack found malformed or too long would arrive here either.
+  // If Slack found the message malformed or too long, no other part of it would arrive here either.
   if (/^(?:over Slack's limits|invalid_blocks|msg_)/.test(reason))
     return {
       summary: row.message.summary,
@@ -94,7 +94,7 @@ function withReason({ row, reason, incident }: Dropped, request: Request | null)
   return { ...said, parts: [why, ...said.parts], attachments: row.living ? [] : said.attachments };
 }
 
-/** Votes count on the card itself only. */
+/** Votes count only on the card itself. */
 function withoutCardButtons(said: Message): Message {
   const parts = said.parts.flatMap((part): readonly Part[] =>
     part.kind === "list"

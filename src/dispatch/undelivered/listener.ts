@@ -1,4 +1,4 @@
-// Handles the messages and files that Slack refuses for good, so that none is lost in silence.
+// Handles the messages and files that Slack permanently refuses, so that none is lost silently.
 
 import { personName, type Span } from "../../core/messages/message.ts";
 import { notice } from "../../core/messages/notice.ts";

@@ -26,8 +26,8 @@ import { transition } from "../../dispatch/request/transition.ts";
 const nearMs = 5_000;
 
 /**
- * Runs before the last change of a token plan, which is the binding. The token opens nothing until the binding exists,
- * and never outlives the time that starts then. Nobody has seen a token that a crash loses, so another is made.
+ * Runs before the last change of a token plan, which is the binding. The token grants nothing until the binding exists,
+ * and never outlives the period that starts then. If a crash loses the token, nobody has seen it, so another is made.
  */
 export async function makeTokenFirst(
   acting: ExecutionContext,
@@ -93,7 +93,7 @@ async function wantedFor(
   return { cluster, account, token: { ...token, secret: { name: secret.name, uid } } };
 }
 
-/** Stores the token only while this runner still holds the request: nobody would take it from an ended request. */
+/** Stores the token only while this runner still holds the request, because nobody would fetch it from an ended request. */
 async function storeToken(
   deps: Deps,
   request: Request,
@@ -121,7 +121,7 @@ async function note(deps: Deps, request: Request, making: Wanted, what: Noted): 
   await deps.store.transact((tx) => appendAudit(tx, noted(request, making, what), deps.channels.audit));
 }
 
-/** The token's call is one more than the plan has changes. It is sent before the last change. */
+/** The token's call is an extra step that the plan does not list. It is sent before the last change. */
 function noted(request: Request, { account }: Wanted, { code, says }: Noted): AuditEvent {
   const call = code === "write.intended" ? { method: "POST", path: `${pathOf(account)}/token` } : {};
   return requestEvent(code, request, {

@@ -13,7 +13,7 @@ import { lookUpVoters } from "../../dispatch/decide/voters.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { issueStatement } from "./issue.ts";
 
-/** Each caller is a system of its own, beside the others. */
+/** Each caller counts as a separate system. */
 export function callerSystem(deps: Deps, system: string): EffectSystem | null {
   const settings = system.startsWith(callerKey("")) ? deps.statements?.settings() : null;
   const caller = settings?.callers.find(({ name }) => callerKey(name) === system);
@@ -50,7 +50,7 @@ function signing(deps: Deps, of: Signing, key: string): Effect | null {
   };
 }
 
-/** It names the approvals that count at this moment, and no others. */
+/** The statement names exactly the approvals that count at this moment. */
 async function sign(deps: Deps, seen: Request, { caller, change }: Signing): Promise<SendOutcome> {
   const { eligibilities, unknown } = await lookUpVoters(deps.people, seen);
   if (unknown !== null) return { kind: "unknown", says: unknown.message };

@@ -29,7 +29,7 @@ export interface Call {
   readonly key: string;
 }
 
-/** Why no request was made, and what was known by then. */
+/** Why no request was created, and what was known at that point. */
 export interface NotMade {
   readonly refusal: Refusal;
   readonly person?: Person;
@@ -150,7 +150,7 @@ async function personNamed(people: People, statements: Statements, who: string):
   return unknown(`“${shown(who)}” is not an active, full member of the Slack workspace.`, "Name a person who is.");
 }
 
-/** Names and e-mail addresses can be changed by their owners, so they name nobody. */
+/** Names and e-mail addresses are not accepted, because their owners can change them. */
 function accountNamed(statements: Statements, who: string): string | Refusal {
   if (/^[UW][A-Z0-9]{2,30}$/.test(who)) return who;
   const [, issuer, subject] = /^(https?:\/\/[^#]+)#(.+)$/.exec(who) ?? [];

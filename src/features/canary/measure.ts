@@ -16,7 +16,7 @@ import type { Deps } from "../../dispatch/deps.ts";
 import { goesThroughFreezes } from "../../dispatch/emergencies/read-freezes.ts";
 import { checkMayWrite } from "../../dispatch/execute/may-write.ts";
 
-/** The requester as they are now, if the canary may go on. */
+/** Returns the requester's current state, if the canary may continue. */
 export async function stillAllowed(deps: Deps, request: Request): Promise<Person | Refusal> {
   const how = { throughFreezes: goesThroughFreezes(deps, request) };
   const person = (await checkMayWrite(deps, request, how)) ?? (await requesterOf(deps, request));

@@ -39,7 +39,7 @@ export async function handleChannelEvent(handling: CommandDeps, event: ChatEvent
   await (event.kind === "marked" ? mark(handling, actor, event) : joined(deps, incident, { actor, channelId }));
 }
 
-/** A reaction is a command like any other, so the policy and the rate limit hold for it. */
+/** A reaction is a command like any other, so the policy and the rate limit apply to it. */
 async function mark(
   handling: CommandDeps,
   { account }: Person,

@@ -22,7 +22,7 @@ export async function startAlertChecks(deps: Deps): Promise<void> {
 
 const withAlerts = async ({ store }: Deps) => (await ongoingIncidents(store)).filter(({ alerts }) => alerts.all > 0);
 
-/** It goes on without open incidents too, since one may be reopened. */
+/** The job continues without open incidents, because one may be reopened. */
 export async function checkAlerts(deps: Deps): Promise<undefined | { readonly againAt: number }> {
   if (deps.inForce().incidents.alerts === undefined || alertSources(deps).length === 0) return undefined;
   const incidents = await withAlerts(deps);
@@ -50,7 +50,7 @@ async function differences(
   listing: AlertListing,
 ): Promise<AlertChanges> {
   const all = await incidents.alertsOf(id);
-  // What the webhook has brought since the bot asked is newer than the list.
+  // Alerts that the webhook delivered since the query are newer than the list.
   const newer = new Set(all.filter(({ heardAt }) => heardAt > listing.askedAt).map(fingerprintOf));
   const known = all.filter((one) => !newer.has(fingerprintOf(one)));
   const firing = known.filter(({ isFiring }) => isFiring);

@@ -9,7 +9,7 @@ const ongoing = (incidents: IncidentReads) => incidents.list({ states: ongoingSt
 
 export const incidentRecords: ClusterRecordHooks = {
   async list({ store }, cluster) {
-    // Everybody reads the card, and a private incident is not for them to know of.
+    // Everybody reads the card, so it must not reveal a private incident.
     const { length } = (await ongoing(store.incidents)).filter(
       ({ service, isPrivate }) => service?.cluster === cluster && !isPrivate,
     );

@@ -45,7 +45,7 @@ export async function declareIncident(
     isPrivate ? null : announcementChannel(deps, isSeen ? commandContext.channelId : deps.channels.approvals),
   ]);
   if (isRefusal(service)) return service;
-  // Whoever holds the bot's token can write a button, so a pressed severity gives no powers.
+  // Anyone with the bot's token can forge a button, so a severity set by a button gives no powers.
   const severityBy: SeveritySource =
     commandContext.isPressed === true ? { kind: "proposed" } : { kind: "person", person: refOf(actor) };
   const declared = {

@@ -68,7 +68,7 @@ export const postDiagnosis: TaskHandler = async (handling, incident) => {
   return undefined;
 };
 
-/** null: none of them is something that `diagnose` can look at. */
+/** Returns null if `diagnose` can examine none of them. */
 async function firstDiagnosis(
   handling: CommandDeps,
   incident: Incident,
@@ -81,7 +81,7 @@ async function firstDiagnosis(
   return null;
 }
 
-/** What is wrong elsewhere is only offered: posted here, its cause and its fix would read as this incident's. */
+/** Problems elsewhere are only offered. If they were posted here, their cause and fix would seem to be this incident's. */
 function undiagnosed(incident: Incident): IncidentStep {
   const { id, service, title } = incident;
   const object = incidentObject(incident);
@@ -114,8 +114,8 @@ function diagnosed(
   const { cause: found = null, since = null, symptoms = [], namespaces = [], releases = [] } = answer.gist ?? {};
   const own = incident.service?.namespace ?? null;
   const others = own === null ? [] : namespaces.filter((one) => one !== own);
-  // What is wrong somewhere in a whole namespace or cluster need not be this incident.
-  // An alert that fires is no cause of itself.
+  // A problem somewhere in a namespace or cluster need not belong to this incident. A firing alert is not its own
+  // cause.
   const cause = isOwn && !/^Alert .+ fires/.test(found ?? "") ? found : null;
   const said = inZone(answer, zone);
   const pictures = said.attachments.flatMap(({ picture }) => picture ?? []);
@@ -129,7 +129,7 @@ function diagnosed(
         ...(metric === undefined ? {} : { metric }),
         releases: releases.filter(({ atMs }) => atMs > incident.declaredAt - 2 * dayMs),
       },
-      // A symptom says when it began, but its figure would stay in the summary as the cause.
+      // A symptom gives the start time, but its figure would stay in the summary as the cause.
       cause: cause === null || symptoms.includes(cause) ? null : oneLine(cause, 300),
       ...(others.length > 0 && { otherNamespaces: [...new Set([...(incident.otherNamespaces ?? []), ...others])] }),
       impact: symptoms.length === 0 ? incident.impact : oneLine(symptoms.join("; "), 300),
@@ -139,7 +139,7 @@ function diagnosed(
   };
 }
 
-/** What has been so for more than a day did not begin this incident. */
+/** A condition that has lasted more than a day did not start this incident. */
 function withStart(incident: Incident, since: number | null): Incident {
   const counts = since !== null && since > incident.declaredAt - dayMs;
   return counts ? { ...incident, startedAt: Math.min(incident.startedAt, since) } : incident;
@@ -189,7 +189,7 @@ async function worstAbout(
   return worstOf(alerts, config, {});
 }
 
-/** The times depend on nothing but the incident, so that a second try adds the same bookmarks. */
+/** The times depend only on the incident, so that a retry adds the same bookmarks. */
 function pagesOf(systems: Systems, { service, openedAt }: Incident): readonly Bookmark[] {
   if (!service?.namespace) return [];
   const { cluster, namespace } = service;

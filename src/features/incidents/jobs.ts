@@ -76,7 +76,7 @@ function withReadLimit(handler: TaskHandler): TaskHandler {
     const { deps } = handling;
     const reads = running.get(deps) ?? { count: 0 };
     running.set(deps, reads);
-    // Spread over two seconds, so that those who wait do not all return at once.
+    // Spread the retries over two seconds, so that the waiting tasks don't all return at once.
     if (reads.count >= Math.max(1, deps.config.jobs.limits.people - 1))
       return { againAt: deps.clock.now() + 200 + 8 * (deps.random(1)[0] ?? 0) };
     reads.count += 1;

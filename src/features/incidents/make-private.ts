@@ -79,7 +79,7 @@ export async function moveWork(deps: Deps, tx: Tx, incident: Incident): Promise<
       });
     const endedBefore = isOver(request) && (request.endedAt ?? 0) < incident.room.wantedAt;
     if (isApprovedWithRun(request) || endedBefore) continue;
-    // Those who have voted must still be able to take that back.
+    // People who have voted must still be able to withdraw their vote.
     const directTo = [...new Set([...(request.directTo ?? []), ...request.votes.map(({ voter }) => voter.userId)])];
     const next = {
       ...inChannelOf(incident, request),

@@ -26,12 +26,12 @@ import { reportFacts } from "./reports/gather.ts";
 import type { TaskHandler } from "./task-handler.ts";
 
 const lookEveryMs = minuteMs;
-/** While a recovery or a relapse has not lasted long enough yet, and just after a change. */
+/** Used just after a change, and while a recovery or a relapse is not confirmed yet. */
 const closeLookEveryMs = 15_000;
 /** When nothing has happened in the incident for `quietAfterMs`. */
 const rareLookEveryMs = 5 * minuteMs;
 const quietAfterMs = 6 * hourMs;
-/** The time before the incident says what is usual. */
+/** The period before the incident provides the baseline. */
 const baselineMs = 30 * minuteMs;
 /** `metrics` then still gives a value every 45 seconds. */
 const maxPlotMs = 3 * hourMs;
@@ -39,7 +39,7 @@ const maxPlotMs = 3 * hourMs;
 export const measureImpact: TaskHandler = async (handling, incident, job) => {
   const { deps } = handling;
   if (!isOngoing(incident) || job.id !== measureJobId(incident)) return undefined;
-  // The job stays, because one that is put while it ends would be lost.
+  // Keep the job, because a new one that is stored while this one ends would be lost.
   if (!isMeasurable(incident)) return { againAt: deps.clock.now() + lookEveryMs };
   const { picture, ...look } = await lookAt(handling, incident);
   const judged = judgeLook(incident.measured, look);
@@ -66,7 +66,7 @@ async function lookAt(handling: CommandDeps, incident: Incident): Promise<Look &
   return { at, pods: status?.pods ?? null, ...metric };
 }
 
-/** Once a metric has shown the trouble, only that metric can show its end. */
+/** Once a metric has shown the problem, only that metric can show its end. */
 async function lookAtMetric(
   handling: CommandDeps,
   incident: Incident,
@@ -91,7 +91,7 @@ async function lookAtMetric(
 async function plotOf(handling: CommandDeps, incident: Incident, query: string): Promise<Picture | undefined> {
   const { systems, clock } = handling.deps;
   if (systems.gauges().length === 0) return undefined;
-  // With a multiple of four minutes, the last value of the plot is that of now.
+  // With a multiple of four minutes, the plot's last value is the current one.
   const minutes = 4 * Math.ceil(Math.min(maxPlotMs, clock.now() - incident.startedAt + baselineMs) / (4 * minuteMs));
   const read = await readQuietly(handling, incident, `metrics ${query} --since ${minutes}m`);
   // A server warns when a part of its data is missing.
@@ -103,7 +103,8 @@ async function store(deps: Deps, seen: Incident, { measured, news }: Judged, rea
   if (measured === undefined) return;
   const picture = news === undefined || read === undefined ? null : await marked(deps, { ...seen, measured }, read);
   await changeIncident(deps, { id: seen.id, actor: null }, (stored): IncidentStep | null => {
-    // Meanwhile it may have ended, moved or got another service, or another replica has stored its own look.
+    // Meanwhile the incident may have ended, moved or changed its service, or another replica may have stored a
+    // measurement.
     if (!isOngoing(stored) || evidenceKey(stored) !== evidenceKey(seen)) return null;
     if (!isDeepStrictEqual(stored.measured, seen.measured)) return null;
     const incident = { ...stored, measured };
@@ -120,7 +121,7 @@ async function store(deps: Deps, seen: Incident, { measured, news }: Judged, rea
   });
 }
 
-/** With the releases, the changes and the recovery. */
+/** Adds markers for the releases, the changes and the recovery. */
 async function marked(deps: Deps, incident: Incident, read: Picture): Promise<Picture> {
   const facts = await reportFacts(deps, incident);
   const metric = incident.measured?.metric?.query ?? null;

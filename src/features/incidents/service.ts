@@ -42,7 +42,7 @@ export async function serviceInTitle(
   );
 }
 
-/** A whole name counts as it is: not every service is a workload, and a workload may be gone. */
+/** A full name is accepted without a lookup, because not every service is a workload, and a workload may be gone. */
 export async function namedService(
   deps: Deps,
   text: string,
@@ -72,7 +72,7 @@ async function defaultScope(deps: Deps, { channelId }: CommandContext): Promise<
   return { cluster: cluster ?? defaultCluster(deps), namespace };
 }
 
-/** null: nobody answered in time, or the person may not look. */
+/** Returns null if no cluster answered in time, or the person may not read it. */
 async function lookUp(
   deps: Deps,
   text: string,

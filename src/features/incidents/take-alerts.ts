@@ -47,11 +47,11 @@ interface AlertTx {
   readonly tx: Tx;
   readonly actor: Person;
   readonly announcedIn: string;
-  /** As they are stored now, by id. */
+  /** The open incidents as currently stored, by id. */
   readonly open: Map<string, Incident>;
 }
 
-/** Durable when it resolves. An alert that is known to fire opens nothing, even where its incident was resolved. */
+/** The alerts are stored when this resolves. An alert that is known to fire opens nothing, even if its incident was resolved. */
 export async function takeAlerts(deps: Deps, delivered: readonly SentAlert[]): Promise<void> {
   const isChecked = alertSources(deps).length > 0 && (await needsCheck(deps.store.incidents, delivered));
   const listing = isChecked ? await listAlerts(deps) : null;
@@ -84,7 +84,7 @@ export function alertCheckJobs(deps: Deps): readonly Job[] {
   return alertSources(deps).length === 0 ? [] : [job];
 }
 
-/** One transaction, as the account of the webhook. */
+/** Runs the work in one transaction, as the webhook's account. */
 export async function withAlertTx(deps: Deps, work: (taking: AlertTx) => Promise<void>): Promise<void> {
   const { accounts, incidents: config } = deps.inForce();
   const account = accounts.find(({ name }) => name === config.alerts?.account);

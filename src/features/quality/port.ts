@@ -18,7 +18,7 @@ import { checkMayReadLogs, type LogRules, logRulesOf } from "./rights.ts";
 
 export type Reader = Pick<Deps, "verbs" | "clusters" | "policy" | "clock" | "store" | "log">;
 
-/** For one dataset and one answer. */
+/** The limit for one dataset in one answer. */
 const maxLogs = 10;
 
 export function datasetsPort(deps: Reader, person: Person, rules: LogRules = logRulesOf(deps, person)): Datasets {
@@ -47,7 +47,7 @@ async function validationsOf(deps: Reader, dataset: Dataset, reading: Reading): 
   if (isRefusal(format)) return format;
   const jobs = await jobsOf(cluster, dataset);
   if (isRefusal(jobs)) return jobs;
-  // After the Jobs: one that is read and deleted in between is in one of the two.
+  // Read the history after the Jobs, so that a Job that is read and deleted in between appears in one of the two.
   const stored = await historyOf(deps, dataset.ref);
   const logs = [...stored, ...jobs.map(({ ref }) => ({ job: ref.name, pod: null }))];
   const refusal = await checkMayReadLogs(cluster, { ...reading, dataset: dataset.ref }, logs);
@@ -89,7 +89,7 @@ async function jobsOf(cluster: Cluster, { ref }: Dataset): Promise<Listed["items
     .toSorted((a, b) => createdAt(b.object) - createdAt(a.object));
 }
 
-/** By uid: a CronJob that takes over a name does not take over what passed. */
+/** The id uses the uid, so that a new CronJob with the same name does not inherit earlier results. */
 const idOf = ({ cluster, uid }: ObjectRef): string => `dataset ${cluster} ${uid}`;
 
 /** Newest first. Kubernetes counts in seconds: of two from the same second, the one that did not pass counts. */

@@ -22,7 +22,7 @@ interface CachedShifts {
   readonly at: number;
 }
 
-/** Far enough back for the beginning of a shift that is on now, far enough ahead for the end of the next one. */
+/** Reaches far enough back for the start of a current shift, and far enough ahead for the end of the next one. */
 const backMs = 14 * dayMs;
 const aheadMs = 30 * dayMs;
 /** A source that did not answer is not asked again at every lookup of a person. */

@@ -30,7 +30,7 @@ const button = (label: string, command: string): Button => ({
   value: escapedText(command),
 });
 
-/** What all the alerts have in common, their name at least. Null if a label can't be put into a command. */
+/** Returns the labels that all the alerts share, at least their name. Returns null if a label can't be put into a command. */
 function sharedMatchers(group: readonly Alert[], scope: ClusterScope): string | null {
   const each = group.map(({ labels }) => matchersOf(labels, scope.label ?? defaultLabel).matchers?.split(" ") ?? []);
   const shared = (each[0] ?? []).filter((matcher) => each.every((one) => one.includes(matcher)));

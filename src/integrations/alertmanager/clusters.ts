@@ -9,7 +9,7 @@ import type { Alert } from "./port.ts";
 export const isNarrowed = ({ matcher }: ClusterView, typed: readonly Matcher[]): boolean =>
   matcher !== null && !typed.some(({ name }) => name === matcher.label);
 
-/** An alert of an unknown cluster may be of this one, so it is not elsewhere. */
+/** An alert of an unknown cluster may belong to this one, so it does not count as elsewhere. */
 export function isElsewhere({ scope, clusters }: ClusterView, { labels }: Alert): boolean {
   const cluster = clusterOfLabels([scope], labels);
   return typeof cluster === "string" && !clusters.includes(cluster);

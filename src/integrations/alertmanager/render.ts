@@ -125,14 +125,14 @@ export function aboutOf({ labels }: Pick<Alert, "labels">, scope: ClusterScope):
   const { object, namespace } = alertSubject(labels);
   const { [scope.label ?? defaultLabel]: value, ...others } = labels;
   const found = clusterOfLabels([scope], labels);
-  // With one cluster in the configuration, its name says nothing.
+  // If only one cluster is configured, its name adds nothing.
   const cluster = typeof found !== "string" ? "an unknown cluster" : value || scope.known.length > 1 ? found : "";
   const what = object === null ? all(others) : formatAlertObject(object);
   const places = [namespace === null ? "" : `in ${namespace}`, cluster === "" ? "" : `on ${cluster}`];
   return [what, ...places].filter((word) => word !== "").join(" ");
 }
 
-/** The labels that are shown elsewhere, and those that say who scraped what. */
+/** Labels that are shown elsewhere, or that only describe the scrape. */
 const noSubject =
   /^(alertname|severity|(exported_)?namespace|prometheus(_replica)?|job|service|pod|container|endpoint|instance|metrics_path)$/;
 

@@ -56,7 +56,10 @@ function signalOf(
   };
 }
 
-/** A diagnosis follows these kinds to their workload by their owners, so a namesake of another kind is not blamed. */
+/**
+ * A diagnosis follows these kinds to their workload through their owners, so that another kind with the same name is
+ * not blamed.
+ */
 const runningKinds = ["Pod", "ReplicaSet", "Deployment", "StatefulSet", "DaemonSet", "Rollout", "Job", "CronJob"];
 
 function objectOf({ object, namespace, workload }: FiredAlert, place: SignalPlace): Signal["on"] {

@@ -19,7 +19,7 @@ export interface Impersonation {
   readonly extra: Readonly<Record<string, string>>;
 }
 
-/** null: the bot itself. */
+/** null means the bot itself. */
 export type Who = Impersonation | null | Refusal;
 
 type PersonCaller = Extract<Caller, { kind: "person" }>;
@@ -141,7 +141,7 @@ function badlyNamed(cluster: string, name: string): Refusal {
   );
 }
 
-/** Each group in a header of its own, which only a raw request can do. */
+/** Sends each group in a separate header, which only a raw request can do. */
 export function impersonationHeaders(who: Impersonation | null, requestId: string | null): Headers {
   if (who === null) return {};
   const extra = requestId === null ? who.extra : { ...who.extra, "countersign.dev/request": requestId };

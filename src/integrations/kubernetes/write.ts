@@ -49,7 +49,7 @@ function dryDeletion(call: Call): Json {
   return { ...(isJsonObject(call.body) ? call.body : {}), dryRun: ["All"] };
 }
 
-/** Sent once, never again. See WriteOutcome for what each end means. */
+/** Never retries. `WriteOutcome` explains each result. */
 export async function write(
   by: { readonly api: Api; readonly shown: MaskSecrets },
   call: Call,
@@ -98,7 +98,8 @@ async function notWritten(api: Api, call: Call, options: WriteOptions, answer: A
   if (answer.status === 409) return fieldConflicts(answer).length > 0 ? refused : { kind: "stale", says };
   if (answer.status === 404 && call.guard !== "create")
     return { kind: "stale", says: `The object was deleted: ${says}` };
-  // A failed `test` and a malformed patch give the same 422, and so do a foreign uid and bad values: only the object tells.
+  // A failed `test` and a malformed patch give the same 422, and so do a foreign uid and bad values. Only reading the
+  // object distinguishes them.
   if (answer.status === 422 && call.guard !== "create" && (await hasChanged(api, call, options.fresh))) {
     return { kind: "stale", says: "The object changed since it was read." };
   }

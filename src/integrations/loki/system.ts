@@ -49,7 +49,7 @@ function searching(api: JsonApi, tenant: string | undefined): LogSystem {
       if (isRefusal(labels)) return labels;
       const known = new Set(listAt(labels, "data").map(String));
       if (known.size === 0) return noLines(api.system);
-      // From version 3 on it finds the level of each line by itself, and does not list that.
+      // From version 3 on, Loki detects each line's level by itself, and does not list that label.
       const build = known.has("detected_level") ? null : await read("status/buildinfo");
       if (!isRefusal(build) && /^v?([3-9]|\d\d)\./.test(textAt(build, "version"))) known.add("detected_level");
       const found = layoutsAmong(api.system, { known, are: "labels" }, named);
@@ -106,7 +106,7 @@ function resultOf(answer: Json, type: "streams" | "matrix"): readonly Json[] | u
   return textAt(answer, "data", "resultType") === type ? listAt(answer, "data", "result") : undefined;
 }
 
-/** `at` in nanoseconds, which are more than a number holds exactly. */
+/** `at` is a bigint, because nanoseconds exceed 2^53. */
 function linesOf(stream: Json, fields: Fields): readonly { readonly at: bigint; readonly line: LogLine & Origin }[] {
   const label = (name: string): string => textAt(stream, "stream", name);
   const whose = { ...originOf(label, fields), pod: label(fields.pod) };
@@ -120,7 +120,7 @@ function kept<Of>(answer: Json, found: Of): LogSearchResult<Of> {
   return { found, warnings: listAt(answer, "warnings").map(String) };
 }
 
-/** Quoted, a text cannot be read as syntax. */
+/** A quoted text can't be read as query syntax. */
 const quoted = (text: string): string => JSON.stringify(text.toWellFormed());
 
 /**

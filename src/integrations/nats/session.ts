@@ -92,7 +92,7 @@ function failureOf(error: unknown): BrokerFailure {
   if (/permissions violation/i.test(said)) return new BrokerFailure("refused", `the user lacks a permission (${said})`);
   if (/maximum (messages|bytes) exceeded/.test(said)) return new BrokerFailure("refused", "the stream is full");
   if (/max_payload/.test(said)) return new BrokerFailure("refused", "the message is too large");
-  // The client says this for every subject that no stream takes.
+  // The client reports this for every subject that no stream accepts.
   if (/jetstream is not enabled/i.test(said))
     return new BrokerFailure("refused", "no stream takes the subject, or JetStream is off");
   if (/no responders/i.test(said)) return new BrokerFailure("nobody-listens", "nobody listens on its subject");

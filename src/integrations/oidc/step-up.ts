@@ -18,8 +18,9 @@ export interface StepUpFailure {
 }
 
 /**
- * Null when all demands are met. A claim that is missing meets nothing: `max_age` obliges the provider to send `auth_time`,
- * `acr_values` obliges it to nothing, so `acr` decides (OpenID Connect Core 1.0, sections 2, 3.1.2.1 and 5.5.1.1).
+ * Returns null if all demands are met. A missing claim meets no demand. `max_age` obliges the provider to send
+ * `auth_time`, but `acr_values` obliges it to nothing, so `acr` decides (OpenID Connect Core 1.0, sections 2, 3.1.2.1
+ * and 5.5.1.1).
  */
 export function checkStepUp(demanded: StepUpCheck): StepUpFailure | null {
   const lacks = freshness(demanded) ?? strength(demanded);

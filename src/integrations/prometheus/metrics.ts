@@ -24,7 +24,7 @@ const usualMs = hourMs;
 const maxSamples = 240;
 /** Prometheus rarely scrapes its targets more often. */
 const minStepMs = 15_000;
-/** Most servers retain only weeks, and one line says too little about a longer time. */
+/** Most servers retain only weeks, and one line shows too little detail for a longer period. */
 const maxSinceMs = 90 * dayMs;
 
 /** The named queries whose equivalent can be recognised in an alerting rule. */

@@ -117,7 +117,10 @@ async function load(line: Connection, signal: AbortSignal): Promise<Load | Refus
   };
 }
 
-/** The lists come first: a large query's own page has megabytes. They hide what the bot may not see, so only that page proves an end. */
+/**
+ * Checks the lists first, because a large query's own page has megabytes. The lists hide what the bot may not see, so
+ * only that page proves that the query ended.
+ */
 async function fateOf(line: Connection, id: string): Promise<QueryStatus | Refusal> {
   const { api, dialect, headers } = line;
   const queries = await active(line, AbortSignal.timeout(withinMs));
@@ -147,7 +150,7 @@ function refusalOf({ api, user }: Connection, answer: Exclude<JsonAnswer, { kind
 
 function endOf(info: Json): QueryStatus {
   if (textAt(info, "state") === "FINISHED") return { kind: "finished" };
-  // Its name only: an error's message may quote the query's values.
+  // Use only the error's name, because its message may quote the query's values.
   const error = oneLine(textAt(info, "errorCode", "name"), 60) || "no error code";
   return error === "ADMINISTRATIVELY_KILLED" ? { kind: "killed" } : { kind: "failed", error };
 }

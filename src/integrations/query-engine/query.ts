@@ -32,7 +32,7 @@ function amount(written: Json | undefined, units: ReadonlyMap<string, number>): 
   return Number(value) * (units.get(unit) ?? Number.NaN);
 }
 
-/** null where it can't be read: a guess would make a full queue look empty. */
+/** Returns null if it can't be parsed, because a guess would make a full queue look empty. */
 export function queryOf(info: Json, queuedStates: readonly string[]): Query | null {
   const stat = (name: string) => at(info, "queryStats", name);
   const numbers = {
@@ -55,7 +55,7 @@ export function queryOf(info: Json, queuedStates: readonly string[]): Query | nu
   };
 }
 
-/** Engines take a megabyte. What is cut off inside a quote counts as a quote that never ends. */
+/** Engines accept up to a megabyte. A quote that is cut off counts as unterminated. */
 const maxReadLength = 4_000;
 const maxShownLength = 300;
 

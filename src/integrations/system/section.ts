@@ -12,7 +12,7 @@ import { isOverNats } from "./over-nats.ts";
 const name = s.kind<string>({ type: "string", pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$" });
 const address = s.kind<string>({ type: "string", pattern: "^https?://[^ @?#]{1,300}$" });
 
-/** What every server has. */
+/** The keys that every server has. */
 const common = {
   url: address("Its address. `http` is for private networks only, with `allowPrivateNetwork`.", {
     examples: ["https://metrics.example.com"],

@@ -111,7 +111,7 @@ function hitsOf(trace: Json, { service, operation, isFailed }: WantedTraces): re
   );
 }
 
-/** Grafana's “Explore”, an hour around the trace. */
+/** Links to Grafana's “Explore”, for an hour around the trace. */
 function exploring({ id, span }: Trace, uid: string): string {
   const [from, to] = [span.startMs - hourMs, span.startMs + hourMs].map((ms) => String(Math.floor(ms)));
   const query = { refId: "A", datasource: { type: "tempo", uid }, queryType: "traceql", query: id };
@@ -119,7 +119,7 @@ function exploring({ id, span }: Trace, uid: string): string {
   return `/explore?schemaVersion=1&orgId=1&panes=${encodeURIComponent(JSON.stringify(panes))}`;
 }
 
-/** Quoted, a text cannot be read as syntax. TraceQL knows no other escapes and allows no line breaks. */
+/** A quoted text can't be read as query syntax. TraceQL has no other escapes and allows no line breaks. */
 const quoted = (text: string): string =>
   `"${text
     .toWellFormed()

@@ -33,7 +33,7 @@ export const system = defineSystem<Logs, s.ValueOf<typeof settings>>({
   logs: (port) => port,
 });
 
-/** Less than the client waits for the whole answer. */
+/** This is shorter than the client's timeout for the whole answer. */
 const timeout = "7s";
 
 interface Layout extends Fields {
@@ -151,7 +151,7 @@ async function rowsOf(api: JsonApi, ask: JsonRequest): Promise<readonly Json[] |
   return rows;
 }
 
-/** Quoted, a text cannot be read as syntax. The server refuses half a character. */
+/** A quoted text can't be read as query syntax. The server refuses lone surrogates. */
 const quoted = (text: string): string => JSON.stringify(text.toWellFormed());
 
 /**

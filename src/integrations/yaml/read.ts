@@ -60,11 +60,11 @@ function readPiece(piece: Piece, limits: ManifestLimits): ParsedDocument | null 
 
 function compose(text: string, lines: LineCounter): Iterable<Document.Parsed> {
   const composer = new Composer<ParsedNode>({
-    // What a plain word means is decided here and not by the parser.
+    // This code, not the parser, decides what a plain word means.
     schema: "failsafe",
     resolveKnownTags: false,
     uniqueKeys: false,
-    // Refuses only what has no one meaning.
+    // Refuses only ambiguous input.
     strict: false,
   });
   return composer.compose(new Parser(lines.addNewLine).parse(text), false, text.length);

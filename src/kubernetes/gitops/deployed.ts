@@ -11,7 +11,7 @@ import { inventory, isRemote, kindWord } from "./inventory.ts";
 const maxObjects = 100;
 
 
-/** `anything`: the list of objects says too little, since the revision may bring others. */
+/** With `anything`, the list of objects is not enough, because the revision may bring others. */
 export function deployedBy(app: JsonObject, reach: "listed" | "anything" = "listed"): readonly Deployed[] {
   const objects = inventory(app);
   if (reach === "listed" && !isRemote(app) && objects.length > 0 && objects.length <= maxObjects) return objects;
@@ -52,7 +52,7 @@ export const childrenOf = (app: JsonObject): readonly ChildName[] =>
 /** The apps below an app, at any depth. */
 export interface Children {
   readonly apps: readonly JsonObject[];
-  /** Names of those that are missing, forbidden or in another cluster. They may deploy anywhere. */
+  /** The names of the children that are missing, forbidden or in another cluster. They may deploy anywhere. */
   readonly unread: readonly string[];
 }
 

@@ -23,7 +23,7 @@ const resolved = (reference: Json, holder: JsonObject): FluxName => ({
   name: textAt(reference, "name"),
 });
 
-/** What the spec of an app or a HelmChart names. */
+/** Returns the source that the spec of an app or a HelmChart names. */
 export function sourceOf(object: JsonObject): FluxName | null {
   const reference =
     at(object, "spec", "chartRef") ??
@@ -32,7 +32,7 @@ export function sourceOf(object: JsonObject): FluxName | null {
   return reference === undefined ? null : resolved(reference, object);
 }
 
-/** The HelmChart that helm-controller makes of `spec.chart`, beside the source. */
+/** Returns the HelmChart that helm-controller creates from `spec.chart`, in the source's namespace. */
 export function generatedChartOf(release: JsonObject): FluxName | null {
   const reference = at(release, "spec", "chart", "spec", "sourceRef");
   if (reference === undefined) return null;
@@ -55,7 +55,10 @@ const keyOf = (object: JsonObject): string => formatFluxName(fluxNameOf(object))
 
 const isFluxApp = ({ kind }: JsonObject): boolean => kind === "Kustomization" || kind === "HelmRelease";
 
-/** Those of `all` that act on a new revision of these sources, also through a chart or a repository that includes one. */
+/**
+ * Returns the apps in `all` that act on a new revision of these sources, also through a chart or a repository that
+ * includes one.
+ */
 export function appsFedBy(sources: readonly JsonObject[], all: readonly JsonObject[]): readonly JsonObject[] {
   const fed = new Set(sources.map(keyOf));
   // What an ExternalArtifact is made of is written in another controller's objects, so it may be any source.

@@ -33,7 +33,7 @@ function withSources(operation: JsonObject, sources: readonly Json[]): JsonObjec
   return isNeeded ? { ...operation, sync: { sources, ...sync } } : operation;
 }
 
-/** In words, if it does no more than the syncs that the bot starts. */
+/** Describes the operation in words, if it does no more than the syncs that the bot starts. */
 export function formatOperation(operation: Json | undefined): string | null {
   const { sync, info: _info, initiatedBy: _by, retry, ...unknown } = mapAt(operation);
   const { revision: _one, revisions: _several, syncOptions, ...more } = mapAt(sync);

@@ -11,7 +11,7 @@ export const carriesToken = (operation: Json | undefined, token: string): boolea
   listAt(operation, "info").some((one) => textAt(one, "name") === requestAnnotation && textAt(one, "value") === token);
 
 export type StopStep =
-  /** No operation with the token waits or runs. `phase` is how it ended, if Argo CD still tells. */
+  /** No operation with the token is waiting or running. `phase` is how it ended, if Argo CD still has it. */
   | { readonly kind: "over"; readonly phase: string }
   | { readonly kind: "terminating" }
   | { readonly kind: "withdraw" | "terminate"; readonly patch: JsonObject };

@@ -16,7 +16,7 @@ interface Wanted {
   /** In ms. */
   readonly since: number;
   readonly until: number;
-  /** What the answer lists already. */
+  /** The releases that the answer already lists. */
   readonly seen: readonly RecentChange[];
   readonly own: readonly BotChange[];
 }

@@ -60,7 +60,7 @@ async function aboutObject(
   ];
 }
 
-/** A pod's own, or that of the template that pods are made from. */
+/** Returns a pod's own spec, or that of the object's pod template. */
 function podSpecOf(live: KubeObject): KubeObject {
   const template = at(live, "spec", "jobTemplate", "spec", "template") ?? at(live, "spec", "template");
   return isJsonObject(template) ? mapAt(template, "spec") : mapAt(live, "spec");

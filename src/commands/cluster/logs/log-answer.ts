@@ -34,7 +34,7 @@ function linesMessage(found: FoundLogs): Message {
       .map((says): Part => ({ kind: "text", icon: "warn", text: [says] })),
     ...found.notes.map((says): Part => ({ kind: "small", text: [says] })),
   ];
-  // Where a part could not be searched, nobody knows that there are none.
+  // If a part could not be searched, the answer must not claim that there are no lines.
   const none = found.warnings.length + gaps.length === 0 ? "has no lines" : "found no lines";
   if (lines.length === 0)
     return message(`No lines found in ${where}`, [

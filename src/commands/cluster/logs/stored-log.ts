@@ -17,7 +17,7 @@ export interface StoredLog {
   readonly pod: string;
   /** How many other pods have lines there. */
   readonly others: number;
-  /** As its container wrote it, the newest line last. */
+  /** The raw log text, with the newest line last. */
   readonly text: string;
   readonly more: boolean;
   /** The display name of the log system. */

@@ -55,7 +55,7 @@ function rolledBackByBot({ revision }: Revision, past: readonly PastChange[]): s
     const ofRollout = textAt(change?.before, "metadata", "annotations", rolloutRevision);
     if (invocation.verb === "abort" && ofRollout === String(revision)) return `was aborted${credit}`;
     if (invocation.verb !== "rollback" && invocation.verb !== "undo") continue;
-    // A move to a bad revision says nothing against the revision that it left.
+    // A move to a bad revision is no evidence against the revision that it left.
     if (plan.risks.some(({ kind }) => kind === "bad-revision")) continue;
     if (plan.undo.kind === "command" && plan.undo.invocation.args.to === String(revision))
       return `${plan.replacesFailing === true ? "had no ready pod and " : ""}was rolled back${credit}`;

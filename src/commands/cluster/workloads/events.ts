@@ -31,7 +31,7 @@ export interface EventQuery {
 export interface Events {
   /** Newest first. */
   readonly lines: readonly EventLine[];
-  /** How many the server has that were not read. */
+  /** How many further events the server has. */
   readonly remaining: number;
 }
 

@@ -21,7 +21,7 @@ interface Problems {
 /** How many workloads and runs get a line, and how many pods are listed. The rest are counted. */
 export const maxExplained = 5;
 const listedPods = 10;
-/** What one overflow menu holds. */
+/** The capacity of one overflow menu. */
 const maxInMenu = 5;
 
 export const imagesOf = (row: WorkloadRow): string => row.images.map(shortImage).join(", ");
@@ -100,7 +100,7 @@ export function podTable(pods: readonly UnhealthyPod[]): readonly Piece[] {
 
 const button = (label: string, value: string): Button => ({ action: "run-command", label: label.slice(0, 70), value });
 
-/** “Why?” diagnoses the one thing that is wrong, or else all that was asked about. */
+/** “Why?” diagnoses the one thing that is wrong, or else the whole scope. */
 function nextSteps({ cluster, scope, bad, failed, pods }: Problems): Piece {
   const objects = [...bad, ...failed].map(({ object }) => object);
   const [first] = objects;

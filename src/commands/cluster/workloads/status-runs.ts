@@ -7,7 +7,7 @@ import { hasFailed, scheduleOf, stateOf } from "../../../kubernetes/spark/state.
 
 export interface FailedRun {
   readonly object: ObjectRef;
-  /** Continues its name. */
+  /** Continues a sentence that begins with the run's name. */
   readonly says: string;
 }
 

@@ -13,10 +13,10 @@ import { type DependsOn, releaseBehind, rollbackSteps } from "../release.ts";
 import { oneNodeEvidence } from "../restarts.ts";
 import type { World } from "../world.ts";
 
-/** What container runtimes say, most certain first. */
+/** Error messages of container runtimes, the most certain first. */
 const pullErrors = {
   invalid: /invalid reference|couldn't parse image|InvalidImageName/i,
-  // These have words of the others, but the registry has the image and gave it.
+  // These messages resemble the others, but the registry has the image and delivered it.
   other: /no match for platform|no matching manifest|no image found in .* for architecture|no space left|Signature/i,
   denied: /pull access denied|insufficient_scope|authorization failed|unauthorized|\b40[13]\b|authentication required/i,
   limited: /toomanyrequests|rate limit|\b429\b/i,
@@ -57,7 +57,10 @@ function reasonOf(text: string, image: string): PullError | null {
   return (Object.keys(pullErrors) as readonly PullError[]).find((why) => pullErrors[why].test(answer)) ?? null;
 }
 
-/** An earlier release helps only with another image or pull secret, and where the registry is down, only from another one. */
+/**
+ * An earlier release helps only if it has another image or pull secret. If the registry is down, it must use another
+ * registry.
+ */
 const pullOf =
   (image: string, why: Why): DependsOn =>
   ({ spec }) => {

@@ -1,4 +1,4 @@
-// Finds pods that stay on the way to being ready, without an error that another cause names.
+// Finds pods that never become ready, without an error that another cause reports.
 import { textAt } from "../../../core/json/json.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
 import { minuteMs } from "../../../core/time/duration.ts";
@@ -34,7 +34,7 @@ const initHangs: Cause = {
       const container = containerWith(world, pod, "init-runs");
       const since = container?.runsSince ?? startOf(pod);
       if (container === undefined) return null;
-      // Where the pod is missed already, the init container is the better answer than "too few pods".
+      // If the workload already lacks the pod, the init container is a better answer than "too few pods".
       const workload = world.workload(pod);
       const isMissed = /^(Deployment|\w+Set)$/.test(String(workload.kind)) && lacksReadyPods(workload);
       if (world.at - (since ?? 0) <= (isMissed ? startingMs : initMs)) return null;

@@ -71,7 +71,7 @@ export const outOfMemory: Cause = {
 };
 
 function symptomOf(world: World, pod: KubeObject) {
-  // One kill is no trouble of its container, but counts where other pods were killed too.
+  // One kill is not a problem of its container, but counts if other pods were killed too.
   const killed = symptomsOf(world, pod).find(({ kind, level }) => kind === "out-of-memory" && level !== "noted");
   const container =
     containerWith(world, pod, "out-of-memory") ?? containersOf(pod).find(({ name }) => name === killed?.container);

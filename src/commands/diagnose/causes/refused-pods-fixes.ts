@@ -9,7 +9,7 @@ export function quotaText(used: string, limited: string): string {
   return [...amountsIn(used)].map(([name, amount]) => `${name} ${amount} of ${limits.get(name)}`).join(", ");
 }
 
-/** The patch of the quota that lets the missing pods in. */
+/** Returns the quota patch that would admit the missing pods. */
 export function quotaPatchCommand([, name = "", requested = "", used = ""]: RegExpExecArray, one: Uncreated): string {
   const inUse = amountsIn(used);
   const hard = [...amountsIn(requested)].map(([what, more]) => [

@@ -105,7 +105,7 @@ async function headless(gathering: Gathering): Promise<void> {
   await Promise.all(services.filter((one) => one.name !== "" && !gathering.has(one)).map((one) => gathering.read(one)));
 }
 
-/** Only all pods of a cordoned node tell whether a drain waits for disruption budgets, which may be in any namespace. */
+/** All pods of a cordoned node are needed to see whether a drain waits for disruption budgets, which may be in any namespace. */
 async function drains(gathering: Gathering, target: Named | null): Promise<void> {
   const cordoned = gathering.all("Node").filter(isCordoned);
   if (cordoned.length === 0) return;

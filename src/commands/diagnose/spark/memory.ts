@@ -12,7 +12,7 @@ import { loneFailure, spreadKeys } from "./skew.ts";
 
 /** SparkExitCode.OOM */
 const jvmOutOfMemory = 52;
-/** Metaspace, direct buffers and threads are not of the heap. */
+/** Metaspace, direct buffers and threads are not part of the heap. */
 const heapFull = /OutOfMemoryError: (?:Java heap space|GC overhead limit|Not enough memory to build and broadcast)/;
 const otherFull = /OutOfMemoryError: (?:Metaspace|Direct buffer|Cannot reserve|unable to create)/;
 /** The driver repeats the errors of its tasks. */

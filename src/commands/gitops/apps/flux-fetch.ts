@@ -79,7 +79,7 @@ function fetchOf(source: Live, token: string): ObjectChange {
   return {
     ...boundTo(change, "spec"),
     call: { ...change.call, contentType: mergePatch },
-    // Each push that a Receiver hears of writes this annotation, and so does each sync of another app.
+    // Each push that reaches a Receiver writes this annotation, and so does each sync of another app.
     overwrites: requestedAtAnnotation,
     awaits: { judge: fluxFetch.name, expected: { token } },
   };
@@ -121,7 +121,7 @@ async function readSource(cluster: Cluster, named: FluxName): Promise<Live | nul
   return { object, ref: { ...locator, uid: textAt(object, "metadata", "uid") } };
 }
 
-/** An app in any namespace may use the source. What the person can't list counts as deploying anywhere. */
+/** An app in any namespace may use the source. Apps that the person can't list count as deploying anywhere. */
 async function readOthers(cluster: Cluster, app: Live, sources: readonly Live[]): Promise<Children | Refusal> {
   const list = await listerOf(cluster, null, { maxPages: maxApps / 500, keep: (object) => object });
   if (isRefusal(list)) return list;

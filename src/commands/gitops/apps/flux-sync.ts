@@ -76,7 +76,10 @@ export function fluxDraft(
   });
 }
 
-/** Also while it is well, since it may fail before the approval. A request of an earlier release has no reset, and keeps its votes. */
+/**
+ * Resets even a healthy app, because it may fail before the approval. A request from an earlier release has no reset,
+ * and keeps its votes.
+ */
 function resetsFailures({ kind }: JsonObject, { approved }: CommandContext): boolean {
   if (kind !== "HelmRelease") return false;
   const body = objectChanges(approved ?? []).at(-1)?.call.body;

@@ -16,7 +16,7 @@ export const sparkTarget = target({
 });
 
 export interface WithRuns extends Live {
-  /** The newest first. An application is its own only run. */
+  /** Newest first. An application has one run: itself. */
   readonly runs: readonly Live[];
 }
 

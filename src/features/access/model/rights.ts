@@ -18,7 +18,7 @@ export interface GainedRights {
   readonly isCompared: boolean;
 }
 
-/** Each right costs one access review. Nobody reads a larger role right by right either. */
+/** Each right costs one access review, and nobody would read a larger role right by right. */
 const maxAccessReviews = 400;
 const atOnce = 16;
 
@@ -58,7 +58,7 @@ export async function findGainedRights(
   return { accesses: gained, lines: [...rightsLines(gained), ...urls], heldBy, isCompared: true };
 }
 
-/** Verbs of one resource in one line, in the role's order. */
+/** Formats one line for each resource with its verbs, in the role's order. */
 export function rightsLines(accesses: readonly Access[]): readonly string[] {
   const verbs = new Map<string, string[]>();
   for (const access of accesses) {

@@ -9,7 +9,7 @@ import { nameAndTarget } from "../../../dispatch/parse/name-and-target.ts";
 import { parse } from "../../../dispatch/parse/parse.ts";
 import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 
-/** Parameter → text, with `cluster` and `namespace`; a switch that is on holds "". */
+/** Parameter → text, including `cluster` and `namespace`. A switch that is on has the value "". */
 type Values = Readonly<Record<string, string>>;
 
 export const argumentName = (key: string): string => flagName(key).replaceAll("-", "_");

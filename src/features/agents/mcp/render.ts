@@ -90,7 +90,7 @@ function excerptLines({ text, focus }: Extract<Piece, { kind: "code" }>): readon
 /** The others are about votes and cards, which are for people. */
 const isCommand = ({ action }: Button): boolean => ["run-command", "undo", "ask-anyway", "next-page"].includes(action);
 
-/** Often the icon alone says that something is wrong. */
+/** Often only the icon shows that something is wrong. */
 const iconLabels: Readonly<Record<Icon, string>> = {
   ok: "[ok] ",
   wait: "[waiting] ",

@@ -12,7 +12,7 @@ import { hourMs } from "../../../core/time/duration.ts";
 import { alertMessage, firstOf } from "./alerts.ts";
 import { commandButton } from "./message-parts.ts";
 
-/** After this long without a change, the next one is news again. */
+/** After this long without a change, the next change is announced again. */
 const calmAfterMs = hourMs;
 const maxTold = 100;
 const maxFlapping = 20;
@@ -26,7 +26,7 @@ export interface JoiningAlert {
 export interface AlertNews {
   readonly remembered: Pick<Incident, "toldAlerts" | "flapping">;
   readonly says: readonly Message[];
-  /** Nothing is new: all of them have fired here before. */
+  /** All of these alerts have fired in this incident before. */
   readonly isRepeat: boolean;
 }
 
@@ -72,7 +72,10 @@ function withReturns({ flapping }: Incident, back: readonly JoiningAlert[], now:
 const isRecent = (flapping: Flapping | undefined, now: number): flapping is Flapping =>
   flapping !== undefined && now - flapping.changedAt < calmAfterMs;
 
-/** The count after these alerts ended; null if their end is news, because one of them does not flap. */
+/**
+ * Returns the flap count after these alerts ended. Returns null if one of them is not flapping, so that their end is
+ * announced.
+ */
 export function flappingAfterEnd(
   { flapping }: Incident,
   ended: readonly Pick<FiredAlert, "name">[],
@@ -93,7 +96,7 @@ export function allClear(incident: Incident): readonly Message[] {
   return [notice("ok", [`No alert of ${incident.id} fires any more.`], [resolveButton(incident)])];
 }
 
-/** It is edited at each change. */
+/** This message is edited at each change. */
 export function flappingMessage(incident: Incident, { since, alerts }: Flapping): Message {
   const counts = firstOf(alerts.map(({ says, returns }) => `${says} came back ${counted(returns, "time", "times")}`));
   const { id, alerts: count } = incident;

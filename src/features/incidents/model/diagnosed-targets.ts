@@ -8,7 +8,7 @@ import { serviceText } from "../../../core/records/incident-status.ts";
 import { subjectOf } from "./alerts.ts";
 import { namesIn } from "./open.ts";
 
-/** False once somebody has named another service. */
+/** False once somebody has set another service. */
 export const isOfOwnAlert = ({ alert, service }: Incident): boolean =>
   alert !== null && isDeepStrictEqual(subjectOf(alert).service, service);
 

@@ -21,7 +21,7 @@ export function realIncidentOn(open: readonly Incident[], object: ObjectRef): In
   return open.find((one) => !one.isDrill && isAboutTheSame(one, { title: "", service: serviceOfObject(object) }));
 }
 
-/** The bot's own diagnosis comes at once and says nothing about the team, so their first proposed change counts. */
+/** The bot's own diagnosis is instant and shows nothing about the team, so the team's first proposed change counts instead. */
 export function withProposal(incident: Incident, { plan, createdAt }: Request): Incident {
   const { drill, service } = incident;
   if (drill?.diagnosedAt !== null || service === null || !isOngoing(incident)) return incident;

@@ -11,7 +11,7 @@ export function schedulesFor(
 ): readonly string[] {
   // An alert of an unknown cluster still names its namespace.
   const { namespace = null } = service ?? (alert?.unknownCluster === undefined ? {} : alert);
-  // Those who look after the exporter also answer for the nodes and probes that it reports on.
+  // The team that runs the exporter is also responsible for the nodes and probes that it reports on.
   const routedBy = namespace ?? alert?.exporterNamespace ?? "";
   return escalation.find(({ namespaces }) => namespaces?.includes(routedBy) ?? true)?.schedules ?? [];
 }

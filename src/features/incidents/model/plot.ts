@@ -6,7 +6,7 @@ import type { Incident } from "../../../core/records/incident.ts";
 import { serviceText } from "../../../core/records/incident-status.ts";
 import { plottedOf, queryToPlot } from "./alerts.ts";
 
-/** The arguments of `metrics`, the best first: what the diagnosis plotted, the alert's query, the service's errors. */
+/** Returns arguments for `metrics`, best first: what the diagnosis plotted, the alert's query, the service's errors. */
 export function metricsToPlot({ alert, service, diagnosed }: Incident): readonly string[] {
   const named = (name: string | undefined) => (name && service?.name ? [`${name} ${serviceText(service)}`] : []);
   const query = queryToPlot(alert, service);
@@ -15,7 +15,7 @@ export function metricsToPlot({ alert, service, diagnosed }: Incident): readonly
   ];
 }
 
-/** Its summary would name one moment's value, as in “31% of requests fail”. */
+/** The alert's summary is not used, because it quotes one moment's value, as in “31% of requests fail”. */
 function alertPlotTitle({ name, namespace, workload }: FiredAlert): string {
   const words = name
     .replaceAll(/(?<=[a-z\d])(?=[A-Z])|(?<=[A-Z])(?=[A-Z][a-z])|_/g, " ")
@@ -37,7 +37,10 @@ export const pictureIn = ({ attachments }: Message): Picture | undefined =>
 
 const isRelease = ({ says }: Picture["moments"][number]): boolean => /^release(?: \d+)?$/.test(says);
 
-/** `metric` is what the picture was read by; null for a picture that the channel has seen. Only releases stay marked. */
+/**
+ * `metric` is the query behind the picture, or null for a picture that the channel has seen. Only the release markers
+ * are kept.
+ */
 export function incidentPicture(
   picture: Picture,
   { alert, diagnosed }: Incident,

@@ -26,7 +26,10 @@ export type IncidentAct =
   | { readonly kind: "tick"; readonly item: number }
   | { readonly kind: "join" };
 
-/** `id` is what the person typed; without one it is the incident of the channel. All refuse a private one to those outside it. */
+/**
+ * `id` is what the person typed, and defaults to the channel's incident. Every method refuses a private incident to
+ * non-members.
+ */
 export interface Incidents {
   find(id: string | undefined, commandContext: CommandContext): Promise<Incident | Refusal>;
   declare(

@@ -73,7 +73,7 @@ const hasRecovered = ({ state, alerts, truncatedGroups = [] }: Incident): boolea
 
 const withoutFigures = (text: string): string => text.toLowerCase().replaceAll(/[\d.\s]/g, "");
 
-/** “31% of requests fail” in the title says what “31.1 % of requests fail” would say below it. */
+/** “31% of requests fail” in the title makes “31.1 % of requests fail” below it redundant. */
 function isInTitle(title: string, impact: string | null): boolean {
   if (impact === null || !withoutFigures(title).includes(withoutFigures(impact))) return false;
   const figures = (text: string) => (text.match(/\d+(?:\.\d+)?/g) ?? []).map(Number);
@@ -154,7 +154,7 @@ export function announcement(incident: Incident): Message {
   return { ...said, summary: `Incident ${incident.id}: ${headline(incident)}` };
 }
 
-/** What on-call gets. `text` says who is called, and why. */
+/** The message to the people on call. `text` says who is called, and why. */
 export function callMessage(incident: Incident, text: string): Message {
   const { room, roles, mergedInto } = incident;
   // Without a channel of its own, a public incident goes on where it was announced.
@@ -213,7 +213,7 @@ export function updateDraft(incident: Incident, { timeZone }: IncidentsConfig): 
   return `${first} It began at ${began}.${figures}${doing}`;
 }
 
-/** Tells those who got an update that the incident has ended or is open again, since that update says otherwise. */
+/** Tells the recipients of the last update that the incident has ended or was reopened, because that update is now wrong. */
 export function stateUpdate(incident: Incident): Message {
   const { id, startedAt, endedAt, mergedInto } = incident;
   const ended = `It is resolved after ${lengthText((endedAt ?? startedAt) - startedAt)}.`;

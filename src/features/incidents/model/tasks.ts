@@ -47,7 +47,7 @@ function needsOf(incident: Incident, config: IncidentsConfig): Readonly<Record<I
     diagnose: when(canPost, evidenceKey(incident)),
     alert: when(canPost, `${evidenceKey(incident)} ${incident.alerts.all > 0}`),
     plot: when(canPost && lacksPlot(incident) && incident.alert !== null, evidenceKey(incident)),
-    // It repeats by itself. A change or the end of the alerts only brings its next look forward.
+    // The job repeats by itself. A change, or the end of the alerts, only makes its next run earlier.
     measure: when(
       isMeasurable(incident),
       `${evidenceKey(incident)} ${incident.changedAt} ${incident.alerts.firing > 0}`,
@@ -89,7 +89,7 @@ export function evidenceKey({ room, openedAt, service }: Incident): string {
   return `${room.name}:${openedAt}:${service === null ? "" : serviceText(service)}`;
 }
 
-/** The revision is in the id, because a job that is put while one of the same id runs would be lost. */
+/** The id includes the revision, because a job that is stored while one with the same id runs would be lost. */
 export function jobsAfter(
   before: Incident | null,
   after: Incident,

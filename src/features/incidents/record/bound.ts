@@ -13,7 +13,7 @@ import type { Deps } from "../../../dispatch/deps.ts";
 
 export type BoundTask = "end-bound" | "decide-again";
 
-/** In the transaction that ends the request, however it ends: what was not confirmed may exist all the same. */
+/** Runs in the transaction that ends the request, whatever the outcome, because an unconfirmed change may still exist. */
 export async function bindToIncident(deps: Deps, tx: Tx, request: Request): Promise<void> {
   if (request.endsWith === undefined || !isOver(request) || request.execution === null) return;
   const incident = await survivorOf(tx, request.endsWith);
@@ -22,7 +22,7 @@ export async function bindToIncident(deps: Deps, tx: Tx, request: Request): Prom
   else await tx.jobs.put(jobOf(deps, incident, `end-bound:${request.id}`));
 }
 
-/** Stored with the incident's change, so that a kill loses none. */
+/** These jobs are stored with the incident's change, so that a crash loses none. */
 export function boundJobs(deps: Deps, before: Incident | null, after: Incident): readonly Job[] {
   if (before === null || powersKey(before) === powersKey(after)) return [];
   const ending = after.state === "resolved" ? (after.bound ?? []) : [];

@@ -32,7 +32,7 @@ export interface IncidentStepContext {
   readonly before: Incident | null;
 }
 
-/** `decide` answers null where there is nothing to do. Transactions run one at a time, so it sees the incident as it is stored. */
+/** `decide` returns null if there is nothing to do. Transactions run one at a time, so it sees the stored incident. */
 export async function changeIncident(
   deps: Deps,
   { id, actor }: { readonly id: string; readonly actor: Person | null },
@@ -92,7 +92,7 @@ function stateUpdates(before: Incident | null, incident: Incident): readonly Out
   return [postTo(readers, `${id}:state:${revision}`, stateUpdate(incident))];
 }
 
-/** These would drown the audit channel. The log has them. */
+/** These would flood the audit channel. They are still in the audit log. */
 const quietKinds: readonly TimelineKind[] = ["query", "join", "note", "evidence", "alert", "follow-up"];
 
 export function recordHappening(
@@ -133,7 +133,7 @@ export function livingMessages(incident: Incident, config: IncidentsConfig): rea
     channelId === null || flapping === undefined
       ? []
       : postTo(channelId, `flapping:${room.name}:${flapping.since}`, flappingMessage(incident, flapping)),
-    // Those who were called need not be members of what is private now.
+    // The people who were called may not be members of the incident, which is now private.
     (incident.isPrivate ? [] : calls).map(({ to, key, text }) => postTo(to, key, callMessage(incident, text))),
   ];
   return all.flat().map((one) => ({ ...one, living: true }));

@@ -24,7 +24,7 @@ export interface RunningImages {
   readonly holder: Live;
   /** Container → image, with the digest that the pods report. */
   readonly images: ReadonlyMap<string, string>;
-  /** When the last of its pods became ready, in ms. null: a pod does not say. */
+  /** When its last pod became ready, in ms. null if a pod does not report that. */
   readonly healthySince: number | null;
 }
 
@@ -84,7 +84,7 @@ function isRolledOut({ ref, object }: Live): boolean {
     const { isSeen, isStable, phase } = rolloutState(object);
     return isSeen && isStable && phase === "Healthy";
   }
-  // With the strategy OnDelete there is no rollout, and the pods' images tell.
+  // With the strategy OnDelete there is no rollout, so the pods' images decide.
   const { kind, done, total } = rolloutStatus(object);
   const ready = numberAt(object, done, "status", "readyReplicas");
   return kind === "done" || (kind === "unsupported" && ready >= total);
@@ -99,7 +99,10 @@ function runsAsWritten(pod: KubeObject, container: string, image: string): boole
   return written.digest === "" ? (written.tag || "latest") === (runs.tag || "latest") : written.digest === runs.digest;
 }
 
-/** "" where no registry could serve it: an image that was loaded onto the node has a bare id, or another repository. */
+/**
+ * Returns "" if no registry could serve the image. An image that was loaded onto the node has a bare id, or another
+ * repository.
+ */
 function digestOf(pod: KubeObject, container: string, image: string): string {
   const status = containerStatuses(pod, "app-first").find((one) => textAt(one, "name") === container);
   const id = textAt(status, "imageID").replace(/^docker-pullable:\/\//, "");

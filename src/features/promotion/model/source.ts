@@ -15,7 +15,7 @@ export interface SourceQuery {
   /** The destination. */
   readonly workload: Pick<ObjectRef, "namespace" | "name"> & { readonly cluster: string; readonly resource: string };
   readonly environment: string;
-  /** Asked before each workload is read. */
+  /** Called before each workload is read. */
   readonly checkReadable?: (source: ObjectRef) => Refusal | null;
 }
 
@@ -26,7 +26,7 @@ export interface Source extends RunningImages {
 /** A service is often a Rollout in production and a Deployment before it. */
 const alike = ["deployments.apps", rolloutResource];
 
-/** A cluster that can't be read refuses the whole, since it may run something else. */
+/** Refuses if any cluster can't be read, because it may run something else. */
 export async function readSource(clusters: Clusters, query: SourceQuery): Promise<Source | Refusal> {
   const { order, workload, environment } = query;
   const of = clusters.get(workload.cluster)?.info.environment ?? "";
@@ -51,7 +51,7 @@ async function readIn(
   cluster: Cluster,
   { workload: { resource, name }, namespace, checkReadable }: SourceQuery & { readonly namespace: string },
 ): Promise<RunningImages | null | Refusal> {
-  // What runs in another cluster under this name is no evidence.
+  // A different cluster that answers under this name proves nothing.
   const identity = await cluster.identity("fresh");
   if (isRefusal(identity)) return identity;
   const kinds = await cluster.kinds();

@@ -98,7 +98,7 @@ function historyOf(ended: readonly Validation[], now: number): readonly Part[] {
 const ageOf = ({ at }: Validation, now: number): string => formatKubectlAge(Math.max(0, now - at));
 const scoreText = (one: Validation | undefined): string => (one?.tally ? `${percentOf(one.tally)}%` : "-");
 
-/** In points, against the last score before it. */
+/** The change since the previous score, in percentage points. */
 function trendOf([last, ...earlier]: readonly Validation[]): string {
   const before = earlier.find(({ tally }) => tally !== null)?.tally;
   const points = last?.tally && before ? percentOf(last.tally) - percentOf(before) : 0;

@@ -1,4 +1,5 @@
-// Asks, before a write, who would see it. Slack or a cluster may hang, and must not hold up the writes of other watches.
+// Checks, before a write, who would see a notice.
+// Slack or a cluster may hang, and must not delay the writes of other watches.
 import type { Store } from "../../../core/ports/store.ts";
 import { channelOf, type Incident } from "../../../core/records/incident.ts";
 import { maxOngoingIncidents, ongoingStates } from "../../../core/records/incident-status.ts";
@@ -17,7 +18,7 @@ export interface Audience {
 
 export interface Question {
   readonly draft: Draft;
-  /** Those that it may go to or stay in. */
+  /** The incidents that the notice may move to or stay in. */
   readonly incidents: readonly Incident[];
 }
 
@@ -41,7 +42,7 @@ export async function askAudience(
 ): Promise<Audience> {
   const channelIds = questions.flatMap(({ draft: { place, state, channelId }, incidents }) => [
     ...incidents.map((one) => channelOf(one) ?? ""),
-    // A watch that goes on has its own channel checked with its rights.
+    // For a continuing watch, its own channel is checked together with its rights.
     place?.kind === "incident" ? place.channelId : state === "unwatched" ? channelId : "",
   ]);
   const refused = new Map<string, Access>();
@@ -63,7 +64,10 @@ export async function askAudience(
   };
 }
 
-/** What is in no namespace, such as a node, needs the whole cluster. The right to Rollouts is checked only where one is named. */
+/**
+ * An object without a namespace, such as a node, needs rights in the whole cluster. The right to read Rollouts is
+ * checked only if one is named.
+ */
 function scopesOf({ about, cluster }: Draft): readonly WatchScope[] {
   if (about.length === 0) return [{ cluster, namespace: null }];
   return [...Map.groupBy(about, ({ namespace }) => namespace)].map(([namespace, objects]) => {

@@ -8,7 +8,7 @@ import { type Draft, noticeId } from "./next.ts";
 
 export const limitWindowMs = 10 * minuteMs;
 
-/** A digest takes bad news for this long. An edit notifies nobody, so what it took and is still open is then posted anew. */
+/** A digest collects problems for this long. An edit notifies nobody, so those that are still open are then posted again. */
 export const digestOpenMs = 2 * minuteMs;
 
 /** These may use two thirds of a channel's limit, so that a wave of releases does not push a problem into a digest. */
@@ -24,7 +24,7 @@ export interface Placing {
   readonly now: number;
 }
 
-/** The incidents that it may go to or stay in, the first choice first. */
+/** Returns the incidents that the notice may move to or stay in, best first. */
 export function candidatesFor(
   draft: Draft,
   before: Notice | null,
@@ -34,7 +34,8 @@ export function candidatesFor(
   if (state === "unwatched") return [];
   const about = incidentsAbout(draft, incidents);
   if (place === null) return about;
-  // A message that a public incident is about links to it. A private one can't be linked, so it takes what comes back.
+  // A message links to a public incident about the same thing. A private incident can't be linked, so a returning
+  // notice moves into it.
   const taking = state === "open" && before?.state === "over" ? about.filter(({ isPrivate }) => isPrivate) : [];
   if (place.kind !== "incident") return taking;
   const own = incidents.filter(({ id }) => id === place.incident);
@@ -73,7 +74,7 @@ export function placeOf(draft: Draft, before: Notice | null, placing: Placing): 
   return place === null || current !== null || draft.isNews === true ? inChannel(draft, placing) : place;
 }
 
-/** All channels that watch it share this one message, and the next one when they see the same news. */
+/** All channels that watch the object share this message, and the next one if they see the same change. */
 function inIncident(draft: Draft, incident: Incident): Extract<NoticePlace, { kind: "incident" }> {
   const { cluster, topic, key, place, notified, isNews } = draft;
   const channelId = channelOf(incident) ?? "";
@@ -101,8 +102,8 @@ function inChannel(draft: Draft, { others, limit, now }: Placing): NoticePlace {
 }
 
 /**
- * The ongoing ones, the private ones first. An incident about a whole cluster takes only what is about nodes, or it would
- * silence every channel.
+ * Returns the related ongoing incidents, private ones first. An incident about a whole cluster takes only notices about
+ * nodes, or it would silence every channel.
  */
 export function incidentsAbout({ about }: Pick<Notice, "about">, incidents: readonly Incident[]): readonly Incident[] {
   const isAbout = ({ service }: Incident): boolean =>

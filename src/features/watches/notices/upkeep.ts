@@ -1,4 +1,4 @@
-// Decides what time, incidents and mutes make of a notice, without a new observation.
+// Decides how time, incidents and mutes change a notice without a new observation.
 import { channelOf, type Incident } from "../../../core/records/incident.ts";
 import { isOngoing } from "../../../core/records/incident-status.ts";
 import type { Notice, WatchTopic } from "../../../core/records/watch.ts";
@@ -10,8 +10,8 @@ import { digestOpenMs, incidentsAbout, limitWindowMs } from "./place.ts";
 /** Longer than the bot remembers changes, so that none of them is posted again. */
 const keptMs = 2 * dayMs;
 /**
- * An edit notifies nobody, so what has come back and lasts is posted again. Episodes that repeat are what its message
- * has been counting, so they wait until that is old.
+ * An edit notifies nobody, so a problem that has returned and persists is posted again. Repeating episodes are already
+ * counted in the message, so they wait until it is old.
  */
 const lasting = { forMs: lastingMs, intermittentAgeMs: hourMs };
 /**
@@ -19,12 +19,12 @@ const lasting = { forMs: lastingMs, intermittentAgeMs: hourMs };
  * Without the older ones, a failed release that is deployed once more is called a rollback.
  */
 const eventTopics: readonly WatchTopic[] = ["releases", "outside-changes"];
-/** Of all channels together, at about 3 kB each. */
+/** The limit for all channels together. A notice takes about 3 kB. */
 const maxSuperseded = 2_000;
-/** Until so long after its end, a notice may count toward its channel's limit of messages. */
+/** For this long after its end, a notice may count toward its channel's message limit. */
 const settledMs = limitWindowMs;
 
-/** What ended two days ago, and the oldest of the superseded notices if there are too many. */
+/** Returns the notices that ended two days ago, and the oldest superseded ones if there are too many. */
 export function noticesToRemove(notices: readonly Notice[], now: number): readonly Notice[] {
   const expired = notices.filter((one) => isExpired(one, now));
   const superseded = supersededAmong(notices).filter((one) => endOf(one) < now - settledMs);
@@ -39,7 +39,7 @@ const isExpired = (notice: Notice, now: number): boolean =>
 /** The ended events that were followed by another of the same subject and objects. */
 function supersededAmong(notices: readonly Notice[]): readonly Notice[] {
   const ended = notices.filter(({ topic, state }) => state !== "open" && eventTopics.includes(topic));
-  // A digest is written anew from its notices whenever an open one changes, and would lose the rows of the others.
+  // A digest is rebuilt from its notices whenever an open one changes, so removing the others would drop their rows.
   const inUse = new Set(notices.filter(({ state }) => state === "open").map(({ place }) => place.key));
   return [...Map.groupBy(ended, seriesOf).values()]
     .flatMap((series) => series.sort(latestFirst).slice(1))
@@ -69,7 +69,7 @@ export function keptNotice(notice: Notice, incidents: readonly Incident[], now: 
   const isOld = notice.isIntermittent !== true || now - place.at >= lasting.intermittentAgeMs;
   const hasLasted = notice.times > 1 && place.at < notice.since && now - notice.since >= lasting.forMs && isOld;
   const isUnheard = notice.isUnannounced === true && now - place.at >= digestOpenMs;
-  // With an incident people know of it, and a message that moved there would point to a private one.
+  // If there is an incident, people already know. A message that moved there would also point to a private incident.
   if ((hasLasted || isUnheard) && about.length === 0) return { ...rest, place: null };
   const incident = about.find(({ isPrivate }) => !isPrivate);
   const channelId = incident === undefined ? null : channelOf(incident);

@@ -1,4 +1,4 @@
-// `watch … until healthy`: tells one person once, if they may still read it then.
+// `watch … until healthy`: notifies one person once, if they may still read the workload then.
 
 import { bold, type Message, time } from "../../../core/messages/message.ts";
 import { notice } from "../../../core/messages/notice.ts";
@@ -20,7 +20,7 @@ import { isUnchanged, putWatch, removeWatch, tell, watchesChanged, watchId } fro
 
 /** A pod that crashes is ready for a moment after each start. */
 const steadyMs = 15_000;
-/** For what the caches don't hold, and after a call that got no answer. */
+/** The retry interval for objects that the caches don't hold, and after a call that got no answer. */
 const askAgainMs = 10_000;
 
 export async function beginUntilHealthy(
@@ -71,11 +71,11 @@ async function healthFor(deps: Deps, person: Person, watch: Watch): Promise<Heal
   );
 }
 
-/** The bot's caches say when to look, so that waiting costs no call. What is said is read with the person's rights. */
+/** The bot's caches signal when to check, so that waiting costs no call. The reported state is read with the person's rights. */
 export class HealthWaits {
   readonly #loop: LoopDeps;
   readonly #steadySince = new Map<string, number>();
-  /** Infinity while a look is under way. */
+  /** Infinity while a check is running. */
   readonly #askAt = new Map<string, number>();
 
   constructor(loop: LoopDeps) {

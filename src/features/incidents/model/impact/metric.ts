@@ -11,7 +11,7 @@ export type MetricCandidate = Pick<ImpactMetric, "query" | "kind" | "alert" | "i
   readonly threshold?: number;
 };
 
-/** The best first: what the diagnosis plotted, the service's errors, the alert's query. */
+/** Returns the candidates, best first: what the diagnosis plotted, the service's errors, the alert's query. */
 export function metricCandidates(incident: Incident): readonly MetricCandidate[] {
   const { service, diagnosed } = incident;
   const kinds = diagnosed?.metric === "latency" ? (["latency", "errors"] as const) : (["errors"] as const);
@@ -25,7 +25,7 @@ function alertCandidate(incident: Incident): readonly MetricCandidate[] {
   const rule = isOfOwnAlert(incident) ? queryToPlot(alert, service) : null;
   if (alert === null || rule === null) return [];
   const { query, bounds } = plottedOf(rule);
-  // The series of kube-state-metrics about a pod end with the pod, and the pods say the same.
+  // Skip kube-state-metrics series about a pod: they end with the pod, and the pods show the same.
   if (bounds[0] === undefined || /\bkube_pod_/.test(query)) return [];
   const isLow = rule.slice(query.length).includes("<");
   return [{ kind: "alert", query, alert: alert.name, isLow, threshold: bounds[0].value }];
@@ -40,7 +40,7 @@ interface Point {
 
 const worstOf = (values: readonly number[], isLow: boolean): number => (isLow ? Math.min : Math.max)(...values);
 
-/** An alert's query may cover many services. Series that name this one count alone. */
+/** An alert's query may cover many services. If some series name this service, only those count. */
 function pointsOf({ series }: Picture, { service }: Incident, isLow: boolean): readonly Point[] {
   const own = series.filter(({ name }) => name.split(/[^\w.-]+/).includes(service?.name ?? "?"));
   const known = (own.length > 0 ? own : series).flatMap(({ points }) =>
@@ -54,17 +54,20 @@ function pointsOf({ series }: Picture, { service }: Incident, isLow: boolean): r
     .toSorted((a, b) => a.at - b.at);
 }
 
-/** What happened before an incident was reopened is no trouble of now. */
+/** A problem from before the incident was reopened does not count. */
 const troubleFrom = ({ startedAt, declaredAt, openedAt }: Incident): number =>
   openedAt > declaredAt ? openedAt : startedAt;
 
 type Limits = Pick<ImpactMetric, "bad" | "good">;
 
-/** Trouble is what `diagnose` calls a symptom, or what an alert fires for. null: nothing says what is normal. */
+/**
+ * Returns the thresholds of a problem: a symptom as `diagnose` defines it, or the level at which an alert fires.
+ * Returns null if nothing defines what is normal.
+ */
 function limitsOf({ kind, threshold }: MetricCandidate, { bounds }: Picture, usual: number | undefined): Limits | null {
   if (threshold !== undefined) return { bad: threshold, good: threshold };
   const alertAt = bounds[0]?.value ?? Number.POSITIVE_INFINITY;
-  // If the trouble began before the plot, its first values are not the usual ones.
+  // If the problem began before the plot, the first values are not a baseline.
   const calm = usual !== undefined && usual < Math.min(alertAt, kind === "errors" ? 0.1 : alertAt) ? usual : undefined;
   if (kind === "latency" && calm === undefined) return bounds.length === 0 ? null : { bad: alertAt, good: alertAt };
   const [least, most] = kind === "errors" ? [0.02, 0.2] : [0.25, Number.POSITIVE_INFINITY];
@@ -74,26 +77,26 @@ function limitsOf({ kind, threshold }: MetricCandidate, { bounds }: Picture, usu
 
 const isBeyond = (value: number, limit: number, isLow: boolean): boolean => (isLow ? value < limit : value > limit);
 
-/** null if the plot shows no trouble during the incident. */
+/** Returns null if the plot shows no problem during the incident. */
 export function troubledMetric(candidate: MetricCandidate, picture: Picture, incident: Incident): ImpactMetric | null {
   const { threshold: _, ...named } = candidate;
   const { isLow } = candidate;
   const points = pointsOf(picture, incident, isLow);
-  // An alert fires some minutes after the trouble began, so the earlier half says what is usual.
+  // An alert fires a few minutes after the problem began, so the earlier half is the baseline.
   const before = points.filter(({ at }) => at < incident.startedAt).map(({ value }) => value);
   const calm = before.slice(0, Math.ceil(before.length / 2)).toSorted((a, b) => a - b);
   const limits = limitsOf(candidate, picture, calm[Math.floor(calm.length / 2)]);
   if (limits === null) return null;
   const bad = points.filter(({ at, value }) => at >= troubleFrom(incident) && isBeyond(value, limits.bad, isLow));
   const last = bad.at(-1);
-  // One value alone may be chance.
+  // A single value may be noise.
   if (last === undefined || bad.length < 2) return null;
   return { ...named, ...limits, unit: picture.unit, series: last.series, worst: last.value, value: null };
 }
 
 export interface MetricReading {
   readonly metric: ImpactMetric;
-  /** Since when all values are normal, or all are trouble. null if the present one is neither, or is missing. */
+  /** Since when all values have been normal, or all have been bad. null if the current value is neither, or is missing. */
   readonly run: { readonly isGood: boolean; readonly since: number } | null;
 }
 

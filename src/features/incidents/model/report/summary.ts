@@ -44,7 +44,7 @@ function fixLine(facts: ReportFacts): readonly ReportLine[] {
   const label = "What fixed it";
   const fix = fixAmong(deeds, incident, recovery);
   const said = entriesOf(facts, "state").findLast(({ at, text }) => at >= incident.openedAt && comment.test(text));
-  // People know better than a guess at a change of something else.
+  // A person's explanation is better than a guess based on a change of another object.
   if (said !== undefined && incident.state !== "open" && fix?.change.isOfService !== true)
     return line(label, ended(`${said.by?.name ?? "Somebody"} wrote: ${comment.exec(said.text)?.[1]}`), said);
   if (fix !== undefined) {

@@ -26,7 +26,7 @@ const details: ReadonlyMap<string, string> = new Map([
   ["warn", ""],
 ]);
 
-/** Its `message` is left out: a database's error quotes rows. */
+/** The result's `message` is left out, because a database's error quotes rows. */
 function checkOf(result: Json): readonly CheckResult[] {
   const status = textAt(result, "status");
   if (built.includes(status)) return [];

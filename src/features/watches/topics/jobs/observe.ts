@@ -99,7 +99,7 @@ async function causeOf({ deps, context, mayDiagnose }: Observing, series: Series
   const command = last.kind === "blocked" ? null : diagnoseCommand(series, last);
   const diagnosis = command === null || !mayDiagnose() ? null : await tryRead(context, deps.log, command);
   const cause = diagnosis === null ? null : causeIn(diagnosis);
-  // An earlier run that failed is not why this one did not start.
+  // An earlier failed run does not explain why this one did not start.
   const isOfOtherRun =
     last.kind === "missed" && diagnosis?.gist?.causes?.[0]?.about[0]?.name !== series.source.ref.name;
   return isOfOtherRun ? null : cause;

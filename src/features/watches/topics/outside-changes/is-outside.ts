@@ -26,7 +26,10 @@ import { appOf, helmHistory } from "../releases/owners.ts";
 
 export type Write = RecentChange & { readonly write: WriteDetails };
 
-/** Kubernetes names nobody for a deletion, a removed field or some scalings. Owners get this long to show it was them. */
+/**
+ * Kubernetes records no manager for a deletion, a removed field or some scalings. Owners get this long to show that
+ * they made the change.
+ */
 export const settleMs = 3_000;
 /** An owner that was at work this close to such a write is taken to have made it. */
 const nearMs = 30_000;
@@ -93,7 +96,7 @@ async function isByOwner(look: Look, change: Write, object: Locator, all: readon
   const release = helmReleaseOf(outline);
   if (release === null) {
     const managers = listAt(outline, "metadata", "managedFields").map((one) => textAt(one, "manager"));
-    // What only controllers have written, they also clean up. Workloads are worth a message all the same.
+    // Controllers also clean up the objects that only they have written. A workload is still worth a message.
     return object.kind.group === "" && managers.length > 0 && managers.every(isControllerManager);
   }
   const history = await helmHistory(look, release);

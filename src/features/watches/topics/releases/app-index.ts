@@ -11,7 +11,7 @@ import { syncOf } from "./app-syncs.ts";
 import type { Look } from "./look.ts";
 import type { Subject } from "./release.ts";
 
-/** Read with the bot's rights, so it only says which apps to read as the account. */
+/** Read with the bot's rights, so it is used only to choose which apps to read as the account. */
 export interface AppHint {
   readonly subject: Subject;
   readonly syncId: string;

@@ -26,7 +26,7 @@ const mayRoll: readonly RecentChangeKind[] = [...ofTemplate, "changed", "resumed
 export interface Known {
   /** The newest first. */
   readonly parts: readonly Part[];
-  /** The changes that need no other look. */
+  /** The changes that need no further check. */
   readonly settled: WeakSet<RecentChange>;
 }
 
@@ -45,14 +45,14 @@ export async function findNewRevisions(
   const found = new Map<string, NewRevision>();
   for (const own of Map.groupBy(open, nameOf).values()) {
     const revision = await newRevisionOf(look, own, known);
-    // One that is new is settled only by a later check, which finds it in the stored notices.
+    // A new revision is settled only by a later check, which finds it in the stored notices.
     if (revision === null) for (const one of own) known.settled.add(one);
     else if (revision !== "later") found.set(revision.part.uid, revision);
   }
   return [...found.values()];
 }
 
-/** `changes` are those of one object, the newest first. `later`: its controller has yet to see them. */
+/** `changes` belong to one object, newest first. Returns `later` if its controller has not seen them yet. */
 async function newRevisionOf(
   look: Look,
   changes: readonly RecentChange[],
@@ -137,13 +137,13 @@ function rolledAt(workload: JsonObject, current: Revision | undefined, began: nu
   return current !== undefined && current.createdAt >= began ? current.createdAt : null;
 }
 
-/** `earlier` are the workload's releases that the channel has heard of, the newest first. */
+/** `earlier` holds the workload's releases that were posted to the channel, newest first. */
 function whatOf(revisions: readonly Revision[], earlier: readonly Part[], change?: RecentChange): Part["what"] {
   const [current, previous] = revisions.toReversed();
   if (current === undefined)
     return change?.what === "created" || change?.what === "restarted" ? change.what : "changed";
   if (previous === undefined) return current.revision === 1 ? "created" : "changed";
-  // What was rolled back and is deployed again reuses its revision too, but that one is the younger.
+  // Redeploying a rolled-back version also reuses its revision, but that revision is the newer one.
   const lastRun = earlier.find(
     ({ podPrefix, revision }) => podPrefix === `${current.name}-` || revision === current.name,
   );
