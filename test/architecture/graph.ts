@@ -16,20 +16,19 @@ export interface SourceFile {
   readonly imports: readonly Import[];
 }
 
-function read(file: string): SourceFile {
-  const text = readFileSync(file, "utf8");
+export function readSource(file: string, text: string): SourceFile {
   const resolve = (name = "") => (name.startsWith(".") ? normalize(join(dirname(file), name)) : name);
   const declared = text.matchAll(/^(?:import|export)\s+(type\s)?(?:[^;"]*?from\s+)?"([^"]+)";/gm);
   const imports: Import[] = [
     ...[...declared].map(([, type, name]): Import => ({ target: resolve(name), kind: type ? "type" : "static" })),
-    ...[...text.matchAll(/\bimport\("([^"]+)"\)/g)].map(
+    ...[...text.matchAll(/\bimport\(\s*"([^"]+)"/g)].map(
       ([, name]): Import => ({ target: resolve(name), kind: "dynamic" }),
     ),
   ];
   return { file, text, lines: text.split("\n").length - 1, imports };
 }
 
-export const files: readonly SourceFile[] = globSync("{src,demo,test,bench}/**/*.ts").toSorted().map(read);
+export const files: readonly SourceFile[] = globSync("{src,demo,test,bench}/**/*.ts").toSorted().map((file) => readSource(file, readFileSync(file, "utf8")));
 export const sources = files.filter(({ file }) => file.startsWith("src/"));
 export const byPath: ReadonlyMap<string, SourceFile> = new Map(files.map((one) => [one.file, one]));
 
