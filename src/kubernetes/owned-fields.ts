@@ -1,4 +1,4 @@
-// Reads and merges managedFields sets (FieldsV1), and prunes the fields that nobody owns any more.
+// Reads managedFields sets (FieldsV1), and keeps of an object only the fields that somebody owns.
 
 import { canonicalJson } from "../core/json/digest.ts";
 import { isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../core/json/json.ts";
@@ -20,35 +20,7 @@ export function owns(fields: Fields, path: readonly string[]): boolean {
   return isJsonObject(here) && isMember(here);
 }
 
-/** Returns the fields that either set owns. */
-export function union(a: Fields, b: Fields): Fields {
-  const both: Record<string, Json> = { ...a };
-  for (const [element, below] of Object.entries(b)) {
-    const other = mapAt(a, element);
-    // An empty map stands for the element itself, which `.` says once something stands beside it.
-    const joined = Object.hasOwn(a, element) ? { ...union(other, mapAt(b, element)) } : below;
-    if (isJsonObject(joined) && Object.hasOwn(a, element) && Object.keys(joined).length > 0) {
-      const itself = isMember(other) || isMember(mapAt(b, element));
-      both[element] = itself ? { ".": {}, ...joined } : joined;
-    } else both[element] = joined;
-  }
-  return both;
-}
-
-const isMember = (below: JsonObject): boolean => Object.keys(below).length === 0 || Object.hasOwn(below, ".");
-
-/**
- * The object without the fields that were given up and that nobody else owns, as a server-side apply prunes them
- * (structured-merge-diff, merge/update.go). A list item or map key goes whole, with whatever nobody owns in it.
- */
-export function withoutGivenUp(object: JsonObject, givenUp: Fields, owned: Fields): JsonObject {
-  const left: Record<string, Json> = {};
-  for (const [name, value] of Object.entries(object)) {
-    const kept = prunedAt(`f:${name}`, value, { givenUp, owned });
-    if (kept !== undefined) left[name] = kept;
-  }
-  return left;
-}
+export const isMember = (below: JsonObject): boolean => Object.keys(below).length === 0 || Object.hasOwn(below, ".");
 
 /** The value with nothing but the owned fields. */
 export function onlyOwned(value: Json, owned: Fields): Json {
@@ -68,34 +40,7 @@ export function onlyOwned(value: Json, owned: Fields): Json {
   );
 }
 
-function prunedList(list: readonly Json[], givenUp: Fields, owned: Fields): readonly Json[] {
-  const elements = [...new Set([...Object.keys(givenUp), ...Object.keys(owned)])].filter((one) => one !== ".");
-  const left: Json[] = [];
-  for (const [index, item] of list.entries()) {
-    const element = elements.find((one) => isElement(one, item, index));
-    const kept = element === undefined ? item : prunedAt(element, item, { givenUp, owned });
-    if (kept !== undefined) left.push(kept);
-  }
-  return left;
-}
-
-function prunedAt(
-  element: string,
-  value: Json,
-  { givenUp, owned }: { readonly givenUp: Fields; readonly owned: Fields },
-): Json | undefined {
-  if (!Object.hasOwn(givenUp, element)) return value;
-  const below = mapAt(givenUp, element);
-  // A field is there for what is owned below it; a list item has an owner of its own.
-  const isItself = element.startsWith("f:") || isMember(below);
-  if (!Object.hasOwn(owned, element) && isItself) return undefined;
-  const others = mapAt(owned, element);
-  if (Object.keys(below).length === 0) return value;
-  if (Array.isArray(value)) return prunedList(listAt(value), below, others);
-  return isJsonObject(value) ? withoutGivenUp(value, below, others) : value;
-}
-
-function isElement(element: string, item: Json, index: number): boolean {
+export function isElement(element: string, item: Json, index: number): boolean {
   const rest = element.slice(2);
   if (element.startsWith("i:")) return rest === String(index);
   const meant = tryJson(rest);

@@ -7,7 +7,7 @@ import { decidePolicy } from "../../src/approvals/policy/policy.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import type { Match } from "../../src/core/policy/match.ts";
 import type { Decision, Freeze, Policy, Question, Rule } from "../../src/core/policy/policy.ts";
-import { agentsRule } from "../../src/core/records/agent.ts";
+import { agentsRule } from "../../src/core/records/agent-names.ts";
 import type { IncidentFacts } from "../../src/core/records/incident-powers.ts";
 import { runs } from "../support/property-runs.ts";
 import { makeMatch, makePlace, makePolicy, makeQuestion, makeRequirement, makeRule, minute, votes } from "./make.ts";

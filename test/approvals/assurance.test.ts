@@ -6,7 +6,7 @@ import { step } from "../../src/approvals/lifecycle/lifecycle.ts";
 import { openRequest } from "../../src/approvals/lifecycle/open-request.ts";
 import { meetsStepUp } from "../../src/approvals/quorum/assurance.ts";
 import { waitingFor } from "../../src/approvals/quorum/eligible.ts";
-import { formatApprovalDemands } from "../../src/approvals/quorum/may-vote.ts";
+import { formatApprovalDemands } from "../../src/approvals/quorum/format-demands.ts";
 import { eligibilityOf } from "../../src/approvals/quorum/voting-rights.ts";
 import { asGroupName } from "../../src/core/ids.ts";
 import { type Person, refOf } from "../../src/core/person.ts";

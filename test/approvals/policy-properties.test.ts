@@ -8,7 +8,8 @@ import { canFill, solve } from "../../src/approvals/quorum/quorum.ts";
 import { asGroupName, asHumanId } from "../../src/core/ids.ts";
 import { assurances } from "../../src/core/person.ts";
 import type { Match } from "../../src/core/policy/match.ts";
-import { type Decision, pings, type Question, type Requirement, type Rule } from "../../src/core/policy/policy.ts";
+import { pings } from "../../src/core/policy/pings.ts";
+import type { Decision, Question, Requirement, Rule } from "../../src/core/policy/policy.ts";
 import { runs } from "../support/property-runs.ts";
 import { makePlace, makePolicy, makeQuestion, makeRequirement, makeRule, start, votes } from "./make.ts";
 

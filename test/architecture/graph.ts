@@ -28,7 +28,9 @@ export function readSource(file: string, text: string): SourceFile {
   return { file, text, lines: text.split("\n").length - 1, imports };
 }
 
-export const files: readonly SourceFile[] = globSync("{src,demo,test,bench}/**/*.ts").toSorted().map((file) => readSource(file, readFileSync(file, "utf8")));
+export const files: readonly SourceFile[] = globSync("{src,demo,test,bench}/**/*.ts")
+  .toSorted()
+  .map((file) => readSource(file, readFileSync(file, "utf8")));
 export const sources = files.filter(({ file }) => file.startsWith("src/"));
 export const byPath: ReadonlyMap<string, SourceFile> = new Map(files.map((one) => [one.file, one]));
 

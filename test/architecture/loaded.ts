@@ -10,7 +10,11 @@ export const executor = "src/dispatch/execute/execute.ts";
 const importsAtRunTime = (graph: Graph, { imports }: SourceFile): readonly SourceFile[] =>
   imports.flatMap(({ target, kind }) => (kind === "type" ? [] : (graph.get(target) ?? [])));
 
-export function loadedBy(root: string, graph = byPath, without?: readonly [SourceFile, SourceFile]): readonly SourceFile[] {
+export function loadedBy(
+  root: string,
+  graph = byPath,
+  without?: readonly [SourceFile, SourceFile],
+): readonly SourceFile[] {
   const first = graph.get(root);
   if (first === undefined) throw new Error(`There is no file ${root}.`);
   const loaded = new Set([first]);

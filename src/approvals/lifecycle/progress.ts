@@ -1,7 +1,7 @@
 // Lifecycle steps of a request other than votes and execution: posted, replanned, expired, cancelled.
 
 import { isHuman } from "../../core/person.ts";
-import { formatAgentSuffix } from "../../core/records/agent.ts";
+import { formatAgentSuffix } from "../../core/records/agent-names.ts";
 import {
   activeVotes,
   awaitsMerge,

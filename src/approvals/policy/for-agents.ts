@@ -1,7 +1,7 @@
 // Decides an agent's request: never more leniently than its person's, and no change without an approval.
 
 import type { Because, Decision, Policy, Question } from "../../core/policy/policy.ts";
-import { agentsRule } from "../../core/records/agent.ts";
+import { agentsRule } from "../../core/records/agent-names.ts";
 import { traitsOf } from "../../core/verbs/verb-traits.ts";
 import { withoutAgent } from "./match-agent.ts";
 import { stepQuestionsOf, withStep } from "./steps.ts";

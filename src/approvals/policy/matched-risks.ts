@@ -2,7 +2,7 @@
 
 import type { Policy, Rule } from "../../core/policy/policy.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
-import { agentsRule } from "../../core/records/agent.ts";
+import { agentsRule } from "../../core/records/agent-names.ts";
 import type { Request } from "../../core/records/request.ts";
 
 export type IsMatched = (risk: RiskFact) => boolean;

@@ -1,5 +1,7 @@
 // Merges the notification settings of two rules: the earlier reminder, the louder ping, all escalation groups.
-import { pings, type Requirement } from "../../core/policy/policy.ts";
+
+import { pings } from "../../core/policy/pings.ts";
+import type { Requirement } from "../../core/policy/policy.ts";
 
 type NotificationSettings = Pick<Requirement, "ping" | "rings" | "escalateTo">;
 

@@ -1,7 +1,7 @@
 // Combines the policy decision on a runbook with the decisions that its steps would get if they were typed.
 
 import type { Because, Decision, Question, Requirement, StepQuestion } from "../../core/policy/policy.ts";
-import { agentsRule } from "../../core/records/agent.ts";
+import { agentsRule } from "../../core/records/agent-names.ts";
 import type { ParentRun } from "../../core/records/request.ts";
 import { impliesNeed } from "../quorum/each-need.ts";
 import { withVoteConditions } from "../quorum/vote-conditions.ts";

@@ -8,12 +8,12 @@ import { signInAgainHint } from "../../core/sign-in-again.ts";
 import { plural } from "../../core/text/plural.ts";
 import { formatDurationInOneUnit } from "../../core/time/duration.ts";
 import type { Eligibility, LifecycleContext } from "../lifecycle/events.ts";
-import { meetsAssurance, minAssurance } from "./assurance.ts";
+import { meetsAssurance } from "./assurance.ts";
 import { approversOf, mayStop } from "./counting-votes.ts";
 import { formatMissingApprovals } from "./format-need.ts";
 import { formatApproverHours, formatNextOpening, isOpenAt } from "./hours.ts";
 import { checkNotOwn } from "./own-request.ts";
-import { canFill, groupsOf, openPart, solve } from "./quorum.ts";
+import { canFill, openPart, solve } from "./quorum.ts";
 import { type VoteMode, voteModesOf } from "./vote-conditions.ts";
 import { approvingGroups, type Rights, rightsOn } from "./voting-rights.ts";
 
@@ -127,38 +127,5 @@ function checkHours({ request, requirement: { hours = [] }, now }: VoteContext):
     "outside-hours",
     `You can't approve ${request.id} now. Approvals count ${formatApproverHours(hours)}; next from ${formatNextOpening(hours, now)}.`,
     "Open the card again then. You can deny it at any time.",
-  );
-}
-
-/** What an approval takes besides the group, for cards and forms; empty when it takes nothing more. */
-export function formatApprovalDemands(requirement: Requirement): readonly string[] {
-  const ways = voteModesOf(requirement);
-  const words = ways.flatMap(({ asked }) =>
-    formatVoteConditions(asked, ways.length === 1 ? "Each approval" : whose(asked)),
-  );
-  return [...new Set([...words, ...formatHoursOfModes(ways)])];
-}
-
-/** "An approval for security" */
-function whose({ need }: Requirement): string {
-  const groups = groupsOf(need);
-  return groups.length === 0 ? "An approval" : `An approval for ${groups.join(" or ")}`;
-}
-
-function formatVoteConditions(asked: Requirement, each: string): readonly string[] {
-  const { stepUp } = asked;
-  const min = minAssurance(asked);
-  const words: string[] = [];
-  if (stepUp !== undefined)
-    words.push(`${each} needs a fresh sign-in, at most ${formatDurationInOneUnit(stepUp.maxAgeMs)} old.`);
-  else if (min === "linked-step-up") words.push(`${each} needs a fresh sign-in.`);
-  else if (min === "linked") words.push("Only people who are signed in can approve (`/ops login`).");
-  if (min === "linked" || min === "linked-step-up") words.push("Slack's user groups do not count for it.");
-  return words;
-}
-
-function formatHoursOfModes(ways: readonly VoteMode[]): readonly string[] {
-  return ways.flatMap(({ asked: { hours = [] } }) =>
-    hours.length === 0 ? [] : [`Approvals count ${formatApproverHours(hours)}.`],
   );
 }

@@ -2,7 +2,7 @@
 // The verifier computes them again, so any change here needs a new bundle format.
 
 import { listAt, numberAt, textAt } from "../../core/json/json.ts";
-import { formatAgentSuffix } from "../../core/records/agent.ts";
+import { formatAgentSuffix } from "../../core/records/agent-names.ts";
 import type { AuditCode, AuditRecord } from "../../core/records/audit.ts";
 
 type Rows = readonly (readonly string[])[];

@@ -4,7 +4,7 @@ import { accountPrefix } from "../../core/account.ts";
 import { at, type Json, textAt } from "../../core/json/json.ts";
 import { bold, personName, type Span, type Text, time } from "../../core/messages/message.ts";
 import type { PersonRef } from "../../core/person.ts";
-import { formatAgentSuffix } from "../../core/records/agent.ts";
+import { formatAgentSuffix } from "../../core/records/agent-names.ts";
 import type { AuditRecord } from "../../core/records/audit.ts";
 
 /** A sentence with spans and other texts in it. */

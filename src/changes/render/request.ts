@@ -16,7 +16,7 @@ import type { PersonRef } from "../../core/person.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
 import { isOnlyAnswered } from "../../core/ports/effects.ts";
 import type { Credential } from "../../core/records/access.ts";
-import { formatAgentSuffix } from "../../core/records/agent.ts";
+import { formatAgentSuffix } from "../../core/records/agent-names.ts";
 import { objectChanges, type Plan, type PlannedChange, runbookChangeIn } from "../../core/records/plan.ts";
 import {
   activeVotes,

@@ -9,7 +9,7 @@ import { digestOf } from "../../core/json/digest.ts";
 import type { Kind } from "../../core/kube/kube.ts";
 import { bold, code, type Message, message, person, time } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
-import { policyRequesterOf } from "../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../core/policy/question.ts";
 import type { Form } from "../../core/ports/surface.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";

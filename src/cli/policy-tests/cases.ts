@@ -12,7 +12,7 @@ import type { PolicyProblem } from "../../core/config/config.ts";
 import { readSetting } from "../../core/config/settings.ts";
 import type { Policy } from "../../core/policy/policy.ts";
 import type { Expectation, PolicyCase, SimulatedRequest } from "../../core/policy/policy-case.ts";
-import { agentsRule } from "../../core/records/agent.ts";
+import { agentsRule } from "../../core/records/agent-names.ts";
 import { type GivenContext, readGiven } from "./given.ts";
 import { type Case, cases, casesSchema, type Expected } from "./schema.ts";
 

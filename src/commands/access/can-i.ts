@@ -4,7 +4,8 @@
 import { eligibleParts } from "../../changes/render/request.ts";
 import { folded } from "../../core/messages/folded.ts";
 import { bold, message, type Part, type Text } from "../../core/messages/message.ts";
-import { asDiff, type Decision, type Question } from "../../core/policy/policy.ts";
+import type { Decision, Question } from "../../core/policy/policy.ts";
+import { asDiff } from "../../core/policy/question.ts";
 import type { ApprovalStatus, Catalogue, PolicyView, SimulatedCommand, VerbEntry } from "../../core/ports/requests.ts";
 import { promotionVerb } from "../../core/records/promotion.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";

@@ -2,7 +2,8 @@
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { minuteMs } from "../../core/time/duration.ts";
-import { createdAt, secondsAt, writesOf } from "../../kubernetes/writers.ts";
+import { createdAt } from "../../kubernetes/revisions/last-write.ts";
+import { secondsAt, writesOf } from "../../kubernetes/writers.ts";
 import { minutesBefore } from "./changed.ts";
 import type { Facts } from "./facts.ts";
 import type { Finding } from "./finding.ts";

@@ -3,7 +3,8 @@
 import * as s from "../../core/config/settings.ts";
 import type { GroupName } from "../../core/ids.ts";
 import type { Json, JsonObject } from "../../core/json/json.ts";
-import { type Need, type Policy, pings, type Requirement } from "../../core/policy/policy.ts";
+import { pings } from "../../core/policy/pings.ts";
+import type { Need, Policy, Requirement } from "../../core/policy/policy.ts";
 import { exactlyOne } from "../checks.ts";
 import { assurance, channels, groups, memberSchema, reason, weekly, weeklyWindow } from "../kinds.ts";
 import { problemsIn } from "../walk-schema.ts";

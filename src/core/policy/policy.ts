@@ -8,9 +8,10 @@ import type { WindowScope } from "../records/freezes.ts";
 import type { IncidentPowers } from "../records/incident-powers.ts";
 import type { TraitsByVerb } from "../verbs/verb-traits.ts";
 import type { Match, ReasonRule } from "./match.ts";
+import type { Ping } from "./pings.ts";
 import type { Calendar, WeeklyWindow } from "./policy-times.ts";
 
-export { asDiff, type Implied, type Place, policyRequesterOf, type Question, type StepQuestion } from "./question.ts";
+export type { Implied, Place, Question, StepQuestion } from "./question.ts";
 export type { PolicyRequester } from "./requester.ts";
 export type { Calendar, WeeklyWindow };
 
@@ -99,10 +100,6 @@ export interface StepUp {
   /** Alternatives for one voter. Each is enough too, because the vote then counts for some of the rules. */
   readonly otherwise?: readonly StepUp[];
 }
-
-/** From the fewest mentions to the most. */
-export const pings = ["none", "on-call", "all"] as const;
-type Ping = (typeof pings)[number];
 
 export interface TicketRule {
   /** RE2 syntax. Its match in the reason is the ticket's id. */

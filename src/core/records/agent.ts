@@ -1,4 +1,4 @@
-// Types and naming of agents: programs that read and propose with a person's token.
+// Types of agents: programs that read and propose with a person's token.
 // The person is the requester, and the agent never votes.
 import type { AgentOAuth } from "../config/agent-oauth.ts";
 import type { GroupName } from "../ids.ts";
@@ -10,9 +10,6 @@ export interface Agent {
   /** For display only: "Claude Code". */
   readonly title: string;
 }
-
-/** The built-in rule that asks for an approval where the policy's rules ask for none. No rule's name can have a colon. */
-export const agentsRule = "built-in:agents";
 
 /** The verbs that agents read with. Each is a tool of the same name. */
 export const agentReads = [
@@ -85,25 +82,6 @@ export interface Proposing {
 
 /** The key under which the store finds the proposals of one person's agents. */
 export const proposalsOf = (userId: string): string => `agents-of:${userId}`;
-
-/** Returns the suffix for a person's name, such as "'s agent (Claude Code)", or "" if they acted themselves. */
-export function formatAgentSuffix({ agent }: { readonly agent?: Agent }): string {
-  return agent === undefined ? "" : `'s agent (${agent.title})`;
-}
-
-interface NamedRequester {
-  readonly name: string;
-  readonly agent?: Agent;
-}
-
-/** "ana", or "ana's agent (Claude Code)". */
-export const formatRequester = (requester: NamedRequester): string => requester.name + formatAgentSuffix(requester);
-
-/** Attributes an agent's reason to it, for a cluster or an outside system, where no card shows who wrote it. */
-export function reasonOf(requester: NamedRequester, reason: string | null | undefined): string | null {
-  if (reason === null || reason === undefined) return null;
-  return requester.agent === undefined ? reason : `${formatRequester(requester)} wrote: ${reason}`;
-}
 
 export function agentsOff(): Refusal {
   return refuse("agents-off", "This bot lets no agents in.", "Its admin can add “agents” to the configuration.");

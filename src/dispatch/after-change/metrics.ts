@@ -3,7 +3,7 @@
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
-import { policyRequesterOf } from "../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../core/policy/question.ts";
 import type { Served, TimeRange } from "../../core/ports/gauge.ts";
 import type { GaugeServer } from "../../core/ports/systems.ts";
 import type { Refusal } from "../../core/refusal.ts";

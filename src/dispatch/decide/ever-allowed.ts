@@ -3,7 +3,7 @@ import { mayBeAskedFor, mayEverUse } from "../../approvals/policy/may-ever.ts";
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { accountReadOnlyRefusal } from "../../core/account.ts";
 import type { Person } from "../../core/person.ts";
-import { policyRequesterOf } from "../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../core/policy/question.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Deps } from "../deps.ts";

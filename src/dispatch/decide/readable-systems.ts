@@ -2,7 +2,7 @@
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import { questionOf } from "../../approvals/policy/question.ts";
 import type { Person } from "../../core/person.ts";
-import { policyRequesterOf } from "../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../core/policy/question.ts";
 import type { PageServer, SignalServer, Systems } from "../../core/ports/systems.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Deps } from "../deps.ts";

@@ -4,7 +4,7 @@ import { asksAboutIncidents, mayBeAbout } from "../../approvals/policy/match-inc
 import type { PersonRef } from "../../core/person.ts";
 import { isHuman, refOf } from "../../core/person.ts";
 import type { Question } from "../../core/policy/policy.ts";
-import { policyRequesterOf } from "../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../core/policy/question.ts";
 import type { Incident } from "../../core/records/incident.ts";
 import type { OpenIncident, SeveritySetter } from "../../core/records/incident-powers.ts";
 import type { Request } from "../../core/records/request.ts";

@@ -2,7 +2,7 @@
 
 import { chartRepositoriesFor } from "../../core/ports/chart-system.ts";
 import type { Helm } from "../../core/ports/helm.ts";
-import { formatRequester } from "../../core/records/agent.ts";
+import { formatRequester } from "../../core/records/agent-names.ts";
 import { formatReleaseArgs, isPending, type ReleaseChange, revisionAfter } from "../../core/records/helm.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";

@@ -6,7 +6,7 @@ import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import type { ExecutedChange } from "../../core/ports/change-marks.ts";
 import type { Job } from "../../core/ports/store.ts";
 import type { MarkServer } from "../../core/ports/systems.ts";
-import { formatRequester } from "../../core/records/agent.ts";
+import { formatRequester } from "../../core/records/agent-names.ts";
 import { activeBreakGlassUse, activeVotes, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { dayMs } from "../../core/time/duration.ts";

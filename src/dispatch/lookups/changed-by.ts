@@ -2,7 +2,7 @@
 
 import { fieldManager, fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { RecentChange } from "../../core/ports/recent-changes.ts";
-import { formatRequester } from "../../core/records/agent.ts";
+import { formatRequester } from "../../core/records/agent-names.ts";
 import { changedAtOf } from "../../core/records/request.ts";
 import type { LookupLine, ReadRights } from "../../core/records/request-context.ts";
 import { isRefusal } from "../../core/refusal.ts";

@@ -6,13 +6,8 @@ import type { ChangePlaceContext } from "../../changes/change-view.ts";
 import { impliedByPlan, withTypedPlaces } from "../../changes/implied-verbs.ts";
 import { changeView } from "../../changes/view.ts";
 import { isHuman, type Person } from "../../core/person.ts";
-import {
-  type Place,
-  type PolicyRequester,
-  policyRequesterOf,
-  type Question,
-  type StepQuestion,
-} from "../../core/policy/policy.ts";
+import type { Place, PolicyRequester, Question, StepQuestion } from "../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../core/policy/question.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Effects } from "../../core/ports/effects.ts";
 import type { People } from "../../core/ports/people.ts";

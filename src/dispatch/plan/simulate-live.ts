@@ -3,7 +3,8 @@
 import { boundRules } from "../../changes/grants/catalogue-role.ts";
 import { placesOfChange } from "../../changes/object-places.ts";
 import type { Person } from "../../core/person.ts";
-import { type Place, type PolicyRequester, policyRequesterOf, type Question } from "../../core/policy/policy.ts";
+import type { Place, PolicyRequester, Question } from "../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../core/policy/question.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { SimulatedCommand } from "../../core/ports/requests.ts";
 import type { AccessConfig } from "../../core/records/access.ts";

@@ -2,10 +2,11 @@
 import { changeView } from "../../changes/view.ts";
 import type { Json } from "../../core/json/json.ts";
 import type { Tx } from "../../core/ports/store.ts";
-import { readStoredFreezes, renamedScope, type StoredFreeze } from "../../core/records/freezes.ts";
+import type { StoredFreeze } from "../../core/records/freezes.ts";
 import type { Rename } from "../../core/records/known-clusters.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { openStates } from "../../core/records/request.ts";
+import { readStoredFreezes, renamedScope } from "../../core/records/stored-freezes.ts";
 import type { Deps } from "../deps.ts";
 import type { ClusterRecord } from "../feature.ts";
 import { endEarly } from "../temporary/record.ts";

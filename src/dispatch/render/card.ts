@@ -1,7 +1,7 @@
 // Renders a request's card, which is updated until the request ends, and the replies to its requester.
 
 import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
-import { formatApprovalDemands } from "../../approvals/quorum/may-vote.ts";
+import { formatApprovalDemands } from "../../approvals/quorum/format-demands.ts";
 import { autoUndoParts, mayStillUndo } from "../../changes/render/auto-undo.ts";
 import {
   deadlineText,

@@ -2,7 +2,7 @@
 
 import { reviewButton } from "../../changes/render/review.ts";
 import { bold, code, type Message, message, type Part, type Text, time } from "../../core/messages/message.ts";
-import { formatRequester } from "../../core/records/agent.ts";
+import { formatRequester } from "../../core/records/agent-names.ts";
 import type { Request } from "../../core/records/request.ts";
 import { counted } from "../../core/text/plural.ts";
 

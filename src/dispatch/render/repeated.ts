@@ -2,7 +2,7 @@
 
 import { stateOf } from "../../changes/render/request.ts";
 import { code, type Message, message, type Text, time } from "../../core/messages/message.ts";
-import { formatRequester } from "../../core/records/agent.ts";
+import { formatRequester } from "../../core/records/agent-names.ts";
 import type { Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 

@@ -1,7 +1,7 @@
 // Renders the body of the vote form from the stored request: who, why, what and the new risks, then the details.
 
 import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
-import { formatApprovalDemands } from "../../approvals/quorum/may-vote.ts";
+import { formatApprovalDemands } from "../../approvals/quorum/format-demands.ts";
 import { plannedUndoParts } from "../../changes/render/auto-undo.ts";
 import {
   accessParts,

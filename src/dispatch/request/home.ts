@@ -18,7 +18,7 @@ import {
 } from "../../core/messages/message.ts";
 import { buttonRow } from "../../core/messages/notice.ts";
 import type { Person } from "../../core/person.ts";
-import { policyRequesterOf } from "../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../core/policy/question.ts";
 import { changedObjects } from "../../core/records/plan.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
 import { sentence } from "../../core/verbs/command-text.ts";

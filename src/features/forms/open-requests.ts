@@ -3,7 +3,7 @@
 import { decidePolicy } from "../../approvals/policy/policy.ts";
 import type { Person } from "../../core/person.ts";
 import type { FieldOption } from "../../core/ports/surface.ts";
-import { formatRequester } from "../../core/records/agent.ts";
+import { formatRequester } from "../../core/records/agent-names.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";

@@ -5,7 +5,7 @@ import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
-import { policyRequesterOf } from "../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../core/policy/question.ts";
 import type { Cluster } from "../../core/ports/clusters.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { objectChanges } from "../../core/records/plan.ts";

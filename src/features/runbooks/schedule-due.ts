@@ -2,7 +2,7 @@
 
 import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
 import { backAt, isDayOf, nextTime } from "../../core/cron/times.ts";
-import { policyRequesterOf } from "../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../core/policy/question.ts";
 import type { Job } from "../../core/ports/store.ts";
 import type { Schedule } from "../../core/records/run.ts";
 import { isActive } from "../../core/records/run.ts";

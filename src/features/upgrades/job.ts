@@ -6,7 +6,7 @@ import { notice } from "../../core/messages/notice.ts";
 import { plainTime } from "../../core/messages/plain-text.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { Job } from "../../core/ports/stored-jobs.ts";
-import { formatRequester } from "../../core/records/agent.ts";
+import { formatRequester } from "../../core/records/agent-names.ts";
 import { isInWindow } from "../../core/records/freezes.ts";
 import { postTo } from "../../core/records/outbox.ts";
 import { changesOnlySettings } from "../../core/records/plan.ts";

@@ -3,9 +3,10 @@
 import { type Json, listAt } from "../../core/json/json.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Store, Tx } from "../../core/ports/store.ts";
-import { readStoredFreezes, renamedScope, type WindowScope } from "../../core/records/freezes.ts";
+import type { WindowScope } from "../../core/records/freezes.ts";
 import type { Rename } from "../../core/records/known-clusters.ts";
 import type { Request } from "../../core/records/request.ts";
+import { readStoredFreezes, renamedScope } from "../../core/records/stored-freezes.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { entryOf, withEntry } from "../../dispatch/execute/setting-entry.ts";
 import type { VersionsRead } from "../../kubernetes/versions.ts";

@@ -3,7 +3,7 @@
 import { type ClusterView, formatClusters } from "../../core/config/cluster-scope.ts";
 import type { ClusterScope } from "../../core/config/covered-clusters.ts";
 import { defaultLabel } from "../../core/config/covered-clusters.ts";
-import { formatRequester } from "../../core/records/agent.ts";
+import { formatRequester } from "../../core/records/agent-names.ts";
 import { isRefusal, type Refusal, refuse, withFixes } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { formatDuration, formatDurationArg } from "../../core/time/duration.ts";

@@ -1,5 +1,5 @@
 // `kill query`: ends a query that is running or queued, whoever started it.
-import { formatRequester } from "../../core/records/agent.ts";
+import { formatRequester } from "../../core/records/agent-names.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { wordOf } from "../../core/verbs/params.ts";
 import type { QueryStatus } from "./coordinator.ts";

@@ -13,7 +13,7 @@ import {
 } from "../../../kubernetes/external-secrets.ts";
 import { type ListingContext, listReadable } from "../../../kubernetes/live/in-clusters.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import { createdAt } from "../../../kubernetes/writers.ts";
+import { createdAt } from "../../../kubernetes/revisions/last-write.ts";
 import { shortName } from "../../checks/findings/fixes.ts";
 import type { Survey } from "./survey.ts";
 import { writtenAt } from "./users.ts";

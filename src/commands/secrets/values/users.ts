@@ -2,7 +2,7 @@
 import { at, type Json, listAt, textAt } from "../../../core/json/json.ts";
 import { listContainers } from "../../../core/kube/containers.ts";
 import type { KubeObject } from "../../../core/kube/kube.ts";
-import { createdAt } from "../../../kubernetes/writers.ts";
+import { createdAt } from "../../../kubernetes/revisions/last-write.ts";
 
 /** Pull secrets do not count: the kubelet reads them at each pull. */
 export function usesSecret(podSpec: Json | undefined, name: string): boolean {

@@ -10,7 +10,7 @@ import type { Installation } from "../../../core/kube/installation.ts";
 import type { RightsRule } from "../../../core/kube/rights.ts";
 import type { Person, PersonRef } from "../../../core/person.ts";
 import type { Credential, PlannedAccess, RoleConfig } from "../../../core/records/access.ts";
-import { reasonOf } from "../../../core/records/agent.ts";
+import { reasonOf } from "../../../core/records/agent-names.ts";
 import type { Goal } from "../../../core/records/plan.ts";
 import { formatDuration } from "../../../core/time/duration.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";

@@ -1,7 +1,7 @@
 // Words a commit and its pull request, so that people's text in them triggers nothing on the host or in CI.
 
 import type { RequestId } from "../../../core/ids.ts";
-import { formatRequester } from "../../../core/records/agent.ts";
+import { formatRequester } from "../../../core/records/agent-names.ts";
 import { activeBreakGlassUse, activeVotes, type Request } from "../../../core/records/request.ts";
 import { oneLine } from "../../../core/text/one-line.ts";
 import { visible } from "../../../core/text/visible.ts";

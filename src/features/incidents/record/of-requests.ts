@@ -7,7 +7,7 @@ import { stateOf } from "../../../changes/render/request.ts";
 import { notice } from "../../../core/messages/notice.ts";
 import { plainText } from "../../../core/messages/plain-text.ts";
 import type { Tx } from "../../../core/ports/store.ts";
-import { formatRequester } from "../../../core/records/agent.ts";
+import { formatRequester } from "../../../core/records/agent-names.ts";
 import type { AuditCode, AuditRecord } from "../../../core/records/audit.ts";
 import type { Incident, TimelineEntry } from "../../../core/records/incident.ts";
 import { serviceText } from "../../../core/records/incident-status.ts";

@@ -1,7 +1,7 @@
 // Reads the timelines, requests and metrics from which an incident report is drafted.
 
 import { stateOf } from "../../../changes/render/request.ts";
-import { formatRequester } from "../../../core/records/agent.ts";
+import { formatRequester } from "../../../core/records/agent-names.ts";
 import type { Incident, TimelineEntry } from "../../../core/records/incident.ts";
 import type { Plot } from "../../../core/records/incident-report.ts";
 import { serviceText } from "../../../core/records/incident-status.ts";

@@ -6,7 +6,7 @@ import { questionOf } from "../../../approvals/policy/question.ts";
 import { watchesUserOf } from "../../../core/kube/installation.ts";
 import { singularOf } from "../../../core/kube/kube.ts";
 import type { Person } from "../../../core/person.ts";
-import { policyRequesterOf } from "../../../core/policy/policy.ts";
+import { policyRequesterOf } from "../../../core/policy/question.ts";
 import { type Watch, type WatchScope, type WatchTopic, watchedResource } from "../../../core/records/watch.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Target } from "../../../core/verbs/params.ts";

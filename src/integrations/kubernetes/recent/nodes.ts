@@ -1,7 +1,7 @@
 // Detects changes of nodes: added, removed, cordoned, uncordoned, ready and not ready.
 import { at, type JsonObject, listAt, textAt } from "../../../core/json/json.ts";
 import { isNodeReady } from "../../../kubernetes/nodes.ts";
-import { createdAt, lastWritten, writersIn } from "../../../kubernetes/writers.ts";
+import { createdAt, lastWritten, writersIn } from "../../../kubernetes/revisions/last-write.ts";
 import type { ChangeDetector, DetectedChange, ObjectSnapshot } from "./tracker.ts";
 
 interface Node extends ObjectSnapshot {

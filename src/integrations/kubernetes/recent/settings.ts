@@ -1,6 +1,6 @@
 // Detects changes of ConfigMaps and Secrets, and of the Helm releases stored in them, from metadata alone.
 import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
-import { createdAt, lastWritten, writerSince, writersIn } from "../../../kubernetes/writers.ts";
+import { createdAt, lastWritten, writerSince, writersIn } from "../../../kubernetes/revisions/last-write.ts";
 import { countOwned } from "./fields.ts";
 import type { ChangeDetector, DetectedChange, ObjectSnapshot } from "./tracker.ts";
 import { type DetectedWrite, writeBy } from "./write-log.ts";

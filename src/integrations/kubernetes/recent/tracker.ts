@@ -6,7 +6,8 @@ import {
   type RecentChangeKind,
   recentChangesRetentionMs,
 } from "../../../core/ports/recent-changes.ts";
-import { type LastWrite, lastWritten, ownerOf, writerSince } from "../../../kubernetes/writers.ts";
+import { type LastWrite, lastWritten, writerSince } from "../../../kubernetes/revisions/last-write.ts";
+import { ownerOf } from "../../../kubernetes/writers.ts";
 import type { Sink } from "../reflector.ts";
 import { type DetectedWrite, lastWriteOf, type WriteLog } from "./write-log.ts";
 

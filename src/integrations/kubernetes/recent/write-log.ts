@@ -5,7 +5,8 @@ import { type ChangesQuery, type RecentChange, recentChangesRetentionMs } from "
 import { helmReleaseOf } from "../../../kubernetes/gitops/claimed-owners.ts";
 import { isControllerManager, isHelmManager } from "../../../kubernetes/manager-names.ts";
 import { lastAppliedAnnotation } from "../../../kubernetes/normalise.ts";
-import { createdAt, lastWritten, secondsAt, writesOf } from "../../../kubernetes/writers.ts";
+import { createdAt, lastWritten } from "../../../kubernetes/revisions/last-write.ts";
+import { secondsAt, writesOf } from "../../../kubernetes/writers.ts";
 import { formatPath, ownedPaths } from "./fields.ts";
 
 /** About 2 MB together. One object that is written all the time can't push out the others. */

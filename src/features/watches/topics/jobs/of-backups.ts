@@ -6,7 +6,7 @@ import { type BackupAttempt, type BackupSystem, systemLabelOf, timeAt } from "..
 import { completionOf } from "../../../../kubernetes/completion.ts";
 import { matchesGlob } from "../../../../kubernetes/gitops/argo-glob.ts";
 import type { Live } from "../../../../kubernetes/live/live.ts";
-import { createdAt } from "../../../../kubernetes/writers.ts";
+import { createdAt } from "../../../../kubernetes/revisions/last-write.ts";
 import { editedAt } from "./of-jobs.ts";
 import { keyOf, type Run, type Series, type Timetable } from "./series.ts";
 

@@ -6,7 +6,7 @@ import { minuteMs } from "../../../../core/time/duration.ts";
 import { newestOf, systemLabelOf, timeAt } from "../../../../kubernetes/backups/system.ts";
 import { jobStatus } from "../../../../kubernetes/job-status.ts";
 import type { Live } from "../../../../kubernetes/live/live.ts";
-import { createdAt, lastWritten } from "../../../../kubernetes/writers.ts";
+import { createdAt, lastWritten } from "../../../../kubernetes/revisions/last-write.ts";
 import { keyOf, type Run, type Series, type Timetable } from "./series.ts";
 
 export const cronJobs = "cronjobs.batch";

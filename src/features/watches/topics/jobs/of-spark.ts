@@ -3,9 +3,9 @@ import { at, textAt } from "../../../../core/json/json.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
 import { timeAt } from "../../../../kubernetes/backups/system.ts";
 import type { Live } from "../../../../kubernetes/live/live.ts";
+import { createdAt } from "../../../../kubernetes/revisions/last-write.ts";
 import { applications, isSuspended, schedules } from "../../../../kubernetes/spark/application.ts";
 import { errorOf, exitIn, formatExit, scheduleOf, stateOf } from "../../../../kubernetes/spark/state.ts";
-import { createdAt } from "../../../../kubernetes/writers.ts";
 import { editedAt } from "./of-jobs.ts";
 import { keyOf, type Run, type Series } from "./series.ts";
 

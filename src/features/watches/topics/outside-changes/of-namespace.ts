@@ -5,7 +5,7 @@ import { bold, message, time } from "../../../../core/messages/message.ts";
 import { isRefusal } from "../../../../core/refusal.ts";
 import { counted } from "../../../../core/text/plural.ts";
 import { minuteMs } from "../../../../core/time/duration.ts";
-import { createdAt } from "../../../../kubernetes/writers.ts";
+import { createdAt } from "../../../../kubernetes/revisions/last-write.ts";
 import type { Observation } from "../../topic.ts";
 import { type Look, locate } from "../releases/look.ts";
 import type { Write } from "./is-outside.ts";

@@ -1,0 +1,5 @@
+// Lists whom a rule can have mentioned when a request is posted.
+
+/** From the fewest mentions to the most. */
+export const pings = ["none", "on-call", "all"] as const;
+export type Ping = (typeof pings)[number];

@@ -1,0 +1,25 @@
+// Names an agent as a requester, and the built-in rule for its proposals.
+
+import type { Agent } from "./agent.ts";
+
+/** The built-in rule that asks for an approval where the policy's rules ask for none. No rule's name can have a colon. */
+export const agentsRule = "built-in:agents";
+
+/** Returns the suffix for a person's name, such as "'s agent (Claude Code)", or "" if they acted themselves. */
+export function formatAgentSuffix({ agent }: { readonly agent?: Agent }): string {
+  return agent === undefined ? "" : `'s agent (${agent.title})`;
+}
+
+interface NamedRequester {
+  readonly name: string;
+  readonly agent?: Agent;
+}
+
+/** "ana", or "ana's agent (Claude Code)". */
+export const formatRequester = (requester: NamedRequester): string => requester.name + formatAgentSuffix(requester);
+
+/** Attributes an agent's reason to it, for a cluster or an outside system, where no card shows who wrote it. */
+export function reasonOf(requester: NamedRequester, reason: string | null | undefined): string | null {
+  if (reason === null || reason === undefined) return null;
+  return requester.agent === undefined ? reason : `${formatRequester(requester)} wrote: ${reason}`;
+}

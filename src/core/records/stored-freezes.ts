@@ -1,0 +1,57 @@
+// Reads the stored list of freezes, and follows a renamed cluster in their scopes.
+
+import { at, type Json, numberAt, textAt } from "../json/json.ts";
+import type { FreezeScope, StoredFreeze, WindowScope } from "./freezes.ts";
+import type { Rename } from "./known-clusters.ts";
+
+/** Parses the stored setting. Returns null, meaning unreadable, for anything but a valid list of freezes. */
+export function readStoredFreezes(value: Json | null): readonly StoredFreeze[] | null {
+  if (value === null) return [];
+  if (!Array.isArray(value)) return null;
+  const read = (value as readonly Json[]).map(readOne);
+  return read.every((one) => one !== null) ? read : null;
+}
+
+function readOne(value: Json): StoredFreeze | null {
+  const scope = {
+    environments: scopeNamesAt(value, "environments"),
+    clusters: scopeNamesAt(value, "clusters"),
+    namespaces: scopeNamesAt(value, "namespaces"),
+    kinds: scopeNamesAt(value, "kinds"),
+    verbs: scopeNamesAt(value, "verbs"),
+  };
+  const [from, until] = [numberAt(value, Number.NaN, "from"), numberAt(value, Number.NaN, "until")];
+  const name = textAt(value, "name");
+  const isWhole = name !== "" && Number.isFinite(from) && Number.isFinite(until);
+  if (!isWhole || !hasNoNull(scope)) return null;
+  const by = { userId: textAt(value, "by", "userId"), name: textAt(value, "by", "name") };
+  const freeze = { name, scope, from, until, reason: textAt(value, "reason"), by };
+  const window = at(value, "window");
+  if (window === undefined) return freeze;
+  const [environments, clusters, namespaces] = [
+    scopeNamesAt(window, "environments"),
+    scopeNamesAt(window, "clusters"),
+    scopeNamesAt(window, "namespaces"),
+  ];
+  if (environments === null || clusters === null || namespaces === null) return null;
+  return {
+    ...freeze,
+    window: { scope: { environments, clusters, namespaces }, channelId: textAt(window, "channelId") },
+  };
+}
+
+export function renamedScope<S extends WindowScope>(scope: S, rename: Rename): S {
+  return { ...scope, clusters: [...new Set(scope.clusters.map(rename))] };
+}
+
+function hasNoNull(scope: Readonly<Record<keyof FreezeScope, readonly string[] | null>>): scope is FreezeScope {
+  return Object.values(scope).every((words) => words !== null);
+}
+
+/** Returns null if the list is missing or malformed, because a half-read freeze would freeze something else. */
+function scopeNamesAt(value: Json, part: keyof FreezeScope): readonly string[] | null {
+  const list = at(value, "scope", part);
+  if (!Array.isArray(list)) return null;
+  const words = (list as readonly Json[]).filter((one): one is string => typeof one === "string" && one !== "");
+  return words.length === list.length ? words : null;
+}

@@ -1,0 +1,54 @@
+// Reads from an object's managedFields when it was last written, and who has written it since a given time.
+
+import { type Json, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
+import { requestAnnotation } from "../../core/kube/kube.ts";
+import { secondsAt, writesOf } from "../writers.ts";
+
+/** In seconds since the epoch, as exact as Kubernetes keeps it; 0 where nothing tells. */
+export const lastWritten = (object: JsonObject): number =>
+  Math.max(0, ...writesOf(object).map((one) => secondsAt(one, "time")));
+
+export const createdAt = (object: JsonObject): number => secondsAt(object, "metadata", "creationTimestamp");
+
+/** Enough of an object's managedFields to tell who wrote it next. */
+export interface LastWrite {
+  /** In seconds. */
+  readonly written: number;
+  /** The managers that wrote in that second, one on each line. */
+  readonly writers: string;
+}
+
+/** `written` is the result of `lastWritten`. */
+export const writersIn = (object: JsonObject, written: number): string =>
+  writesOf(object)
+    .filter((one) => secondsAt(one, "time") === written)
+    .map((one) => textAt(one, "manager"))
+    .join("\n");
+
+/** Times are whole seconds, so a write in the second of the previous one shows only as a new manager. */
+function writesSince(object: JsonObject, { written, writers }: LastWrite): readonly Json[] {
+  const known = writers.split("\n");
+  return writesOf(object).filter((one) => {
+    const seconds = secondsAt(one, "time");
+    return seconds > written || (seconds === written && seconds > 0 && !known.includes(textAt(one, "manager")));
+  });
+}
+
+/** Returns who wrote the object after that write. `by` is null if nobody or several did. */
+export function writerSince(object: JsonObject, before: LastWrite): Writer {
+  const later = writesSince(object, before);
+  const [first] = later;
+  if (first === undefined || new Set(later.map((one) => textAt(one, "manager"))).size > 1)
+    return { by: null, request: null };
+  const named = `f:${requestAnnotation}`;
+  const ownsRequest = later.some((one) => Object.hasOwn(mapAt(one, "fieldsV1", "f:metadata", "f:annotations"), named));
+  return {
+    by: textAt(first, "manager") || null,
+    request: ownsRequest ? textAt(object, "metadata", "annotations", requestAnnotation) || null : null,
+  };
+}
+
+export interface Writer {
+  readonly by: string | null;
+  readonly request: string | null;
+}
