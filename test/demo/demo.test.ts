@@ -12,6 +12,7 @@ import { DEMO_BOT, demoTokens, seedDemo } from "../../demo/cluster/seed/demo.ts"
 import type { PageState } from "../../demo/slack/page-protocol.ts";
 import { type Demo, type DemoOptions, startDemo } from "../../demo/start.ts";
 import { silent } from "../store/samples.ts";
+import { sendCommandUntilSettled } from "../support/chat.ts";
 import { statusOver } from "../support/https-status.ts";
 import { longPause } from "../support/pause.ts";
 
@@ -87,6 +88,8 @@ test("outside systems answer in the demo, and its cluster over TLS, without whic
   await until(demo, (state) => state.messages.some((one) => one.text.includes("The newest runs in acme/shop")));
   await act(demo, "/ops workflow show 102 --share");
   await until(demo, (state) => JSON.stringify(state.messages).includes("expected 19.99, got 20.01"));
+  // The demo runs on real time, and a check waits only a few seconds for the caches.
+  await sendCommandUntilSettled(demo, "U0ANA0001", "diagnose shop", /has not answered yet/);
   await act(demo, "/ops checks monthly production: --share");
   const { messages } = await until(demo, (state) => state.messages.some((one) => one.text.includes("Monthly check")));
   const digest = JSON.stringify(messages.find((one) => one.text.includes("Monthly check")));

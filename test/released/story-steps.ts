@@ -4,6 +4,7 @@ import { test } from "node:test";
 import type { Message } from "../../demo/slack/records.ts";
 import { type Json, numberAt, textAt } from "../../src/core/json/json.ts";
 import { approve, sendCommand, sendCommandUntilSettled, waitForCardText } from "../support/chat.ts";
+import { untilTimersFired } from "../support/jump-clock.ts";
 import { errorsOf } from "../support/scenario-steps.ts";
 import { ana, chloe } from "../support/test-env.ts";
 import type { SavedDemo } from "./saved-demo.ts";
@@ -51,6 +52,8 @@ export function savedCard(demo: SavedDemo, id: string): Message {
 /** Adds a vote to Ben's, on the card that the release posted. */
 export async function finish(demo: SavedDemo, id: string, { voter = chloe, end = /is done and verified/ } = {}) {
   const card = savedCard(demo, id);
+  // A clock that catches up after a stall would let the open form expire.
+  await untilTimersFired();
   await approve(demo, voter, card);
   const hasEnded = new RegExp(`${end.source}|replaced|fail|not |cancel|denied|expired|already`);
   const says = await waitForCardText(demo, card, hasEnded);
