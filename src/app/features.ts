@@ -11,6 +11,7 @@ import { deploymentsFeature } from "../features/deployments/index.ts";
 import { formsFeature } from "../features/forms/index.ts";
 import { gitFeature } from "../features/git/index.ts";
 import { guessingFeature } from "../features/guessing/index.ts";
+import { helmFeature } from "../features/helm/index.ts";
 import { incidentsFeature } from "../features/incidents/index.ts";
 import { promotionFeature } from "../features/promotion/index.ts";
 import { qualityFeature } from "../features/quality/index.ts";
@@ -35,4 +36,5 @@ export const features: readonly Feature[] = [
   gitFeature,
   guessingFeature,
   formsFeature,
+  helmFeature,
 ];

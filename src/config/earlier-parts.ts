@@ -38,7 +38,7 @@ export function completeApprovedParts(parts: JsonObject, file: JsonObject): Json
   if (!isIncomplete(parts)) return parts;
   const own = ["groups", "onCall", "policy", "breakglass", "accounts", "reports", "runbooks", "schedules", "incidents"];
   const leftOpen = Object.entries(partsNeedingApproval(file)).filter(
-    ([name]) => ![...own, "agents", "watches", "promotion"].includes(name),
+    ([name]) => ![...own, "agents", "watches", "promotion", "helm"].includes(name),
   );
   return { ...Object.fromEntries(leftOpen), ...parts };
 }

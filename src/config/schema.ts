@@ -15,6 +15,7 @@ import { channels } from "./sections/channels.ts";
 import { clusters } from "./sections/clusters.ts";
 import { database } from "./sections/database.ts";
 import { groups } from "./sections/groups.ts";
+import { helm } from "./sections/helm.ts";
 import { identity } from "./sections/identity.ts";
 import { incidents } from "./sections/incidents.ts";
 import { installation } from "./sections/installation.ts";
@@ -60,6 +61,7 @@ export const configuration = s.object("The one configuration file.", ["clusters"
   afterChange,
   prices,
   promotion,
+  helm,
   policy,
   access,
   breakglass: breakGlass,

@@ -70,6 +70,7 @@ export function configOf(file: JsonObject, more: readonly Section[] = []): Confi
       clusters.map(({ name }) => name),
     ),
     promotion: read.promotion ?? noPromotion,
+    helm: read.helm ?? { upgradeByDefault: false },
     runbooks: read.runbooks.map(runbookOf),
     schedules: read.schedules ?? null,
     database: databaseConfig(read.database),

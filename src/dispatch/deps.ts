@@ -59,6 +59,7 @@ export interface Deps {
   readonly inForce: () => Pick<
     Config,
     | "promotion"
+    | "helm"
     | "access"
     | "limits"
     | "accounts"

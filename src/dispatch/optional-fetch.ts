@@ -25,7 +25,13 @@ interface Planning extends Pick<PlanInput, "commandContext" | "digestKey"> {
 export async function planWithOptionalFetch(deps: Deps, ports: Ports, planning: Planning): Promise<Plan | Refusal> {
   const { invoked, digestKey, isStep } = planning;
   const commandContext = { ...planning.commandContext, ...(isStep && { isStep }) };
-  const input = { action: invoked.action, args: invoked.args, commandContext, digestKey };
+  const input = {
+    action: invoked.action,
+    args: invoked.args,
+    invocation: invoked.invocation,
+    commandContext,
+    digestKey,
+  };
   const plan = await preparePlan(deps, ports, input);
   if (isRefusal(plan) || !objectChanges(plan.changes).some(({ awaits }) => awaits?.judge === fluxFetch.name))
     return plan;

@@ -28,7 +28,6 @@ import { parse } from "./parse/parse.ts";
 import type { PlanInput } from "./plan/prepare.ts";
 import { aboutPlan, whereOf } from "./plan/question.ts";
 import { restoringAs } from "./plan/restoration.ts";
-import { throughHelm } from "./promotion-via-helm.ts";
 
 const verb = "rollback";
 
@@ -46,12 +45,7 @@ export async function planTyped(planner: Planner, invoked: Invoked, occasion: Oc
   const ref = invoked.action.name === verb && meant?.kind === "object" ? meant.object : null;
   if (ref?.kind.kind === "Rollout") return ofRollout({ planner, invoked, occasion, ref });
   if (ref !== null) return ofWorkload({ planner, invoked, occasion, ref });
-  const plan = await planOf(planner, invoked, occasion);
-  if (!isRefusal(plan) && plan.helmUpgrades !== undefined && commitIn(plan.changes) === undefined) {
-    const planHelm = (command: string) => planCommand({ planner, invoked, occasion }, command);
-    return throughHelm({ invoked, plan }, planHelm, whereOf(planner.deps));
-  }
-  return { invoked, plan };
+  return { invoked, plan: await planOf(planner, invoked, occasion) };
 }
 
 /**

@@ -14,7 +14,19 @@ export function mergedValues(base: JsonObject, over: JsonObject): JsonObject {
 
 /** As `--set` changes the values of a file: an index changes one item, and a gap in a list is null. */
 export function assignedValues(base: JsonObject, assignments: readonly Assignment[]): JsonObject {
-  return mapAt(assignments.reduce<Json>((values, { path, value }) => withValue(values, path, value), base));
+  const assign = (values: Json, { path, value, isRemoval }: Assignment): Json =>
+    isRemoval ? withoutValue(values, path) : withValue(values, path, value);
+  return mapAt(assignments.reduce(assign, base));
+}
+
+function withoutValue(values: Json, path: ValuePath): Json {
+  if (at(values, ...path) === undefined) return values;
+  const [above, last] = [path.slice(0, -1), path.at(-1)];
+  const parent = at(values, ...above);
+  const rest = isJsonObject(parent)
+    ? Object.fromEntries(Object.entries(parent).filter(([key]) => key !== last))
+    : listAt(parent).filter((_, index) => index !== last);
+  return withValue(values, above, rest);
 }
 
 function withValue(old: Json | undefined, [step, ...rest]: ValuePath, value: Json): Json {

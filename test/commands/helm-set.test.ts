@@ -2,16 +2,11 @@
 
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { readVersion } from "../../src/commands/helm/releases/chart-version.ts";
-import {
-  checkNoCredential,
-  mergeSettings,
-  readSet,
-  readSetString,
-} from "../../src/commands/helm/releases/set-values.ts";
 import { verbs } from "../../src/commands/index.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
 import { parse } from "../../src/dispatch/parse/parse.ts";
+import { readVersion } from "../../src/features/helm/model/chart-version.ts";
+import { checkNoCredential, mergeSettings, readSet, readSetString } from "../../src/features/helm/model/set-values.ts";
 import { integerArgs, typingsToTry } from "../../src/integrations/kubernetes/helm/integers.ts";
 import { assignedValues } from "../../src/kubernetes/helm-values.ts";
 import { plainTextOf } from "./make.ts";
@@ -23,6 +18,19 @@ function merged(set: string, setString = "") {
   assert.ok(!isRefusal(values));
   return { ...values, set: assignedValues({}, values.assignments) };
 }
+
+test("a removal takes a key or an item out, and the integers of later items move up with them", () => {
+  const config = { labels: { a: "1", b: "2" }, ports: [{ port: 80 }, { port: 81 }, { port: 82 }] };
+  const remove = (...path: (string | number)[]) => ({ path, value: null, isInteger: false, isRemoval: true }) as const;
+  const assignments = [...merged("ports[2].weight=5").assignments, remove("ports", 1), remove("labels", "a")];
+  const ports = [{ port: 80 }, { port: 82, weight: 5 }];
+  assert.deepEqual(assignedValues(config, [...assignments, remove("absent", 0)]), { labels: { b: "2" }, ports });
+  assert.deepEqual(integerArgs({ config }, assignments, "all"), [
+    "--set=ports[0].port=80",
+    "--set=ports[1].port=82",
+    "--set=ports[1].weight=5",
+  ]);
+});
 
 test("a later value and --set-string override as in Helm, and what they override is named", () => {
   const { set, assignments, overridden } = merged("a=1,b.c=2,a=3,b=4,tag=5,l={x,y},l[1]=z", "tag=6,on=true");

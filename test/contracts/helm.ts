@@ -1,5 +1,5 @@
 // The contract of `helm rollback`, which the real program and its fake both pass on the sample cluster.
-// The fake has no template engine, so upgrades and tests are tried only with the real program.
+// The fake only fills in values and runs no hooks, so upgrades and tests have stories with the real program.
 
 import assert from "node:assert/strict";
 import { chmodSync } from "node:fs";

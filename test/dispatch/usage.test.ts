@@ -15,9 +15,12 @@ const action = (name: string) => {
 
 test("usage lines read as kubectl's", () => {
   assert.equal(usageOf(action("rollback")), "rollback TARGET [--to REVISION] [--now]");
-  assert.equal(usageOf(action("scale")), "scale TARGET N [--undo-if-worse]");
+  assert.equal(usageOf(action("scale")), "scale TARGET N [--undo-if-worse] [--via helm|cluster]");
   assert.equal(usageOf(action("status")), "status [TARGET]");
-  assert.equal(usageOf(action("set image")), "set image TARGET CONTAINER=IMAGE… [--undo-if-worse]");
+  assert.equal(
+    usageOf(action("set image")),
+    "set image TARGET CONTAINER=IMAGE… [--undo-if-worse] [--via helm|cluster]",
+  );
   assert.equal(
     usageOf(action("apply")),
     "apply [--cluster CLUSTER] [--namespace NAMESPACE] [--conflicts take|leave] [--force-conflicts]",

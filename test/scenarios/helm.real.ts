@@ -91,7 +91,7 @@ test("Guarantee (delivery): Helm runs as the requester, with the group that the 
     "role",
     "read",
     "--verb=get,list",
-    "--resource=secrets,configmaps,deployments,replicasets,pods,hpa,pdb",
+    "--resource=secrets,configmaps,deployments,deployments/scale,replicasets,pods,hpa,pdb",
   );
   await there("create", "rolebinding", "read", "--role=read", "--group=oidc:readers");
   const plugin = writePlugin(t);
@@ -210,6 +210,20 @@ test("Guarantee (delivery): Helm runs as the requester, with the group that the 
     );
   });
 
+  await t.test("a patch of what Helm owns is put into the release, and scale goes through Helm", async () => {
+    await helm("rollback", "web", "3", "--no-hooks");
+    const setImage = `set image ${namespace}/deployment/web app=registry.test/app:v4`;
+    assert.match(await requestAndComplete(place, ana, setImage, ended), /is done.*Keep it: plan a Helm upgrade/s);
+    assert.match(await helm("get", "manifest", "web"), /app:v1"/);
+    const kept = await requestAndComplete(place, ana, `${setImage} --via helm`, ended);
+    assert.match(kept, /is done and verified.*it has \S+:v4, and the release has \S+:v1/s);
+    const scaled = await requestAndComplete(place, ana, `scale ${namespace}/deployment/web 2 --via helm`, ended);
+    assert.match(scaled, /from 1 to 2 replicas, by helm upgrade is done and verified/);
+    assert.equal(await running(), "2 registry.test/app:v4");
+    const values = JSON.parse(await helm("get", "values", "web", "-o=json"));
+    assert.deepEqual(values, { login: password, tag: "v4", replicas: 2 });
+  });
+
   await place.stopBot();
   const cards = place.slack.messages("#platform-approvals");
   const all = JSON.stringify([cards, place.slack.ephemerals(ana), place.faults, await place.records()]);
@@ -218,7 +232,8 @@ test("Guarantee (delivery): Helm runs as the requester, with the group that the 
   await t.test(
     "a bot that is killed during a hook does not run Helm again, and names who left the release pending",
     async (t) => {
-      await helm("rollback", "web", "3", "--no-hooks");
+      await helm("rollback", "web", "3", "--no-hooks", "--force-conflicts");
+      await there("rollout", "status", "deploy/web");
       const directory = mkdtempSync(join(tmpdir(), "countersign-real-"));
       writeFileSync(
         kubeconfig,
@@ -236,10 +251,10 @@ test("Guarantee (delivery): Helm runs as the requester, with the group that the 
       await bot.gone();
       aheadMs = 30_000;
       await bot.start();
-      assert.match(await waitForCardText(testEnv, card, ended), /Not confirmed. Revision 8 is pending-upgrade/);
+      assert.match(await waitForCardText(testEnv, card, ended), /Not confirmed. Revision 11 is pending-upgrade/);
       assert.match(
         await sendCommand(testEnv, ben, `helm rollback ${web}`),
-        new RegExp(`revision 8.*request ${idOf(card)} of ana`),
+        new RegExp(`revision 11.*request ${idOf(card)} of ana`),
       );
       assert.equal(await running(), "1 registry.test/app:v1");
       await bot.stop();

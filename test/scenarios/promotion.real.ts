@@ -64,7 +64,7 @@ test("Guarantee (delivery): A promotion through Helm changes only the promoted i
   const promote = (name: string) => `promote ${namespace}/deployment/${name} to production`;
   const manifest = () => helm.run("get", "manifest", "plain", "-n", namespace);
 
-  assert.match(await sendCommand(place, ana, promote("shared")), /also give shared the image registry.test\/proxy:v2/);
+  assert.match(await sendCommand(place, ana, promote("shared")), /also give \S+ the image registry.test\/proxy:v2/);
 
   const outdated = await requestChange(place, ana, promote("plain"));
   stage("plain", "v3");

@@ -1,12 +1,20 @@
-// A fake `helm` that supports only `rollback`. It sends Helm's writes, in Helm's order, to its kubeconfig's server.
-import { readFileSync } from "node:fs";
+// A fake `helm` for `rollback` and `upgrade`. It sends Helm's writes, in Helm's order, to its kubeconfig's server.
+// It stores hooks and does not run them.
+import { readFileSync, writeFileSync } from "node:fs";
 import { gunzipSync, gzipSync } from "node:zlib";
-import { parseAllDocuments } from "yaml";
 import { type Json, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
+import { renderFolder } from "./fake-helm-render.ts";
 
 const [action, name = "", base = "", ...flags] = process.argv.slice(2);
-if (action !== "rollback") throw new Error(`the fake helm has no command ${action}`);
+if (action !== "rollback" && action !== "upgrade") throw new Error(`the fake helm has no command ${action}`);
 const namespace = flags.find((flag) => flag.startsWith("--namespace="))?.split("=")[1];
+const upgraded = action === "upgrade" ? { name, namespace: namespace ?? "", ...renderFolder(base) } : null;
+if (flags.includes("--dry-run=server")) {
+  writeFileSync(1, JSON.stringify(upgraded));
+  process.exit(0);
+}
+// A dry run ends before this, the slowest part of the start.
+const { parseAllDocuments } = await import("yaml");
 const kubeconfig = JSON.parse(readFileSync(process.env.KUBECONFIG ?? "", "utf8")) as Json;
 const server = textAt(kubeconfig, "clusters", 0, "cluster", "server");
 const secrets = `/api/v1/namespaces/${namespace}/secrets`;
@@ -48,7 +56,8 @@ function pathOf(object: JsonObject): string {
 const stored = await send("GET", `${secrets}?labelSelector=${encodeURIComponent(`owner=helm,name=${name}`)}`);
 const history = new Map(listAt(stored, "items").map((one) => [numberAt(releaseOf(one), 0, "version"), releaseOf(one)]));
 const last = Math.max(...history.keys());
-const next = { ...history.get(Number(base)), version: last + 1, info: { description: `Rollback to ${base}` } };
+const description = upgraded === null ? `Rollback to ${base}` : "Upgrade complete";
+const next = { ...(upgraded ?? history.get(Number(base))), version: last + 1, info: { description } };
 const objectsOf = (release: JsonObject | undefined): readonly JsonObject[] =>
   parseAllDocuments(textAt(release, "manifest")).map((document) => mapAt(document.toJSON() as Json));
 
@@ -63,7 +72,7 @@ async function applyObjects(): Promise<void> {
 }
 
 try {
-  await send("POST", secrets, secretOf(next, "pending-rollback"));
+  await send("POST", secrets, secretOf(next, `pending-${action}`));
   let status = "failed";
   try {
     await applyObjects();

@@ -14,6 +14,7 @@ import { counted } from "../../core/text/plural.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { target, wholeNumber, wordOf } from "../../core/verbs/params.ts";
 import { undoIfWorseFlag } from "../../core/verbs/undo-if-worse.ts";
+import { viaFlag } from "../../core/verbs/via.ts";
 import { controllerNotes } from "../../kubernetes/gitops/claimed-owners.ts";
 import { imagesOf } from "../../kubernetes/history.ts";
 import { goalOf } from "../../kubernetes/judges/argo-rollout.ts";
@@ -41,6 +42,7 @@ export const scale = defineChange({
   intent: "scale",
   usableBy: ["agents", "runbooks", "schedules"],
   stops: false,
+  defaultVia: "cluster",
   schema: 1,
   access: [...patchScales, patchRollouts],
   edits: replicasPath,
@@ -50,6 +52,7 @@ export const scale = defineChange({
     target: target({ kinds: scalable, scope: "object", summary: "the workload or Rollout" }),
     replicas: wordOf(replicas, wholeNumber(replicas)),
     undoIfWorse: undoIfWorseFlag,
+    via: viaFlag,
   },
   needs: ["clusters"],
   observe: async ({ clusters }, args): Promise<Facts | Refusal> => {

@@ -12,6 +12,7 @@ import { defineChange } from "../../core/verbs/action.ts";
 import { orCommands } from "../../core/verbs/command-text.ts";
 import { rest, target } from "../../core/verbs/params.ts";
 import { undoIfWorseFlag } from "../../core/verbs/undo-if-worse.ts";
+import { viaFlag } from "../../core/verbs/via.ts";
 import { valueAt } from "../../kubernetes/edits.ts";
 import type { WorkloadWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 import { readWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
@@ -30,6 +31,7 @@ export const setImage = defineChange({
   intent: "set image",
   usableBy: ["agents", "runbooks", "schedules"],
   stops: false,
+  defaultVia: "cluster",
   schema: 1,
   access: [...patchWorkloads, patchRollouts],
   edits: podSpecPath,
@@ -45,6 +47,7 @@ export const setImage = defineChange({
       summary: "container and image, several with spaces between; * means all, init containers too",
     }),
     undoIfWorse: undoIfWorseFlag,
+    via: viaFlag,
   },
   needs: ["clusters", "manifests", "pastChanges"],
   observe: async (ports, args): Promise<Seen | Refusal> => {

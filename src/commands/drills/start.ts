@@ -64,7 +64,7 @@ export const startDrill = defineChange({
       );
     const workload = await scale.observe(
       { clusters },
-      { target: args.target, replicas: args.fault.replicas, undoIfWorse: false },
+      { target: args.target, replicas: args.fault.replicas, undoIfWorse: false, via: undefined },
       commandContext,
     );
     if (isRefusal(workload)) return workload;
@@ -91,7 +91,11 @@ export const startDrill = defineChange({
     if (redirect !== null) return redirect;
     if (before <= replicas)
       return refuse("already-so", `${name} is scaled to ${before}, so ${fault.name} would remove no pod.`, another);
-    const scaled = scale.decide(workload, { target: object, replicas, undoIfWorse: false }, commandContext);
+    const scaled = scale.decide(
+      workload,
+      { target: object, replicas, undoIfWorse: false, via: undefined },
+      commandContext,
+    );
     if (isRefusal(scaled)) return scaled;
     if (scaled.risks.some(({ kind }) => kind === "data-loss"))
       return refuse(

@@ -6,9 +6,9 @@ import type { Helm, ReleaseContent } from "../../core/ports/helm.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { optionalWordOf } from "../../core/verbs/params.ts";
+import { readRevision, releaseParams, revisionOf } from "../../features/helm/model/release.ts";
 import { textDiff } from "../../kubernetes/text-diff.ts";
 import { findReadable, looksAtRelease, readNeeds, textMessage } from "./releases/reading.ts";
-import { readRevision, releaseParams, revisionOf } from "./releases/release.ts";
 
 export const helmDiff = defineRead({
   name: "helm diff",

@@ -8,9 +8,9 @@ import { isRefusal } from "../../core/refusal.ts";
 import { formatKubectlAge } from "../../core/time/format-age.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { revisionOption } from "../../core/verbs/revision-option.ts";
+import { releaseParams } from "../../features/helm/model/release.ts";
 import { problemOf } from "./releases/bad-revisions.ts";
 import { findReadable, looksAtRelease, readNeeds, summariesOf } from "./releases/reading.ts";
-import { releaseParams } from "./releases/release.ts";
 
 const detailsRead = 10;
 

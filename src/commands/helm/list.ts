@@ -6,9 +6,9 @@ import { isRefusal, refuse } from "../../core/refusal.ts";
 import { formatKubectlAge } from "../../core/time/format-age.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff } from "../../core/verbs/params.ts";
+import { placeParams } from "../../features/helm/model/release.ts";
 import { clusterFor, scopeIn } from "../../kubernetes/live/cluster-scope.ts";
 import { checkSecretAccess, readNeeds, summariesOf } from "./releases/reading.ts";
-import { placeParams } from "./releases/release.ts";
 
 /** The name of a chart is only inside the packed release. */
 const chartsRead = 30;

@@ -6,9 +6,9 @@ import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { optionalWordOf } from "../../core/verbs/params.ts";
+import { findChangeable, helmAccess, planRelease } from "../../features/helm/model/plan.ts";
+import { readRevision, releaseParams, revisionOf } from "../../features/helm/model/release.ts";
 import { problemOf } from "./releases/bad-revisions.ts";
-import { findChangeable, helmAccess, planRelease } from "./releases/plan.ts";
-import { readRevision, releaseParams, revisionOf } from "./releases/release.ts";
 
 export const helmRollback = defineChange({
   name: "helm rollback",

@@ -3,8 +3,8 @@
 import type { Draft } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
-import { checkDeployed, findChangeable, helmAccess, planRelease } from "./releases/plan.ts";
-import { releaseParams } from "./releases/release.ts";
+import { checkDeployed, findChangeable, helmAccess, planRelease } from "../../features/helm/model/plan.ts";
+import { releaseParams } from "../../features/helm/model/release.ts";
 
 export const helmTest = defineChange({
   name: "helm test",

@@ -8,14 +8,14 @@ import { phoneTable } from "../../core/messages/phone-table.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { counted } from "../../core/text/plural.ts";
 import { defineRead } from "../../core/verbs/action.ts";
+import { refOf } from "../../features/helm/model/objects.ts";
+import { checkNotOwnedByFlux, checkNotPending } from "../../features/helm/model/obstacles.ts";
+import { type FoundRelease, releaseParams } from "../../features/helm/model/release.ts";
 import { formatRolloutState, rolloutState } from "../../kubernetes/argo-rollout.ts";
 import { isRollout } from "../../kubernetes/live/rollouts.ts";
 import { isDeployment, listReferringRollouts, refersTo } from "../../kubernetes/live/workload-ref.ts";
 import { rolloutStatus } from "../../kubernetes/rollout-status.ts";
-import { refOf } from "./releases/objects.ts";
-import { checkNotOwnedByFlux, checkNotPending } from "./releases/obstacles.ts";
 import { findReadable, looksAtRelease, readNeeds } from "./releases/reading.ts";
-import { type FoundRelease, releaseParams } from "./releases/release.ts";
 
 const workloadsRead = 20;
 

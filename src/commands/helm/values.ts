@@ -4,10 +4,10 @@ import { yieldToEventLoop } from "../../core/async/event-loop.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, optionalWordOf } from "../../core/verbs/params.ts";
+import { readRevision, releaseParams, revisionOf } from "../../features/helm/model/release.ts";
 import { mergedValues } from "../../kubernetes/helm-values.ts";
 import { exactYaml } from "../../kubernetes/yaml-text.ts";
 import { findReadable, looksAtRelease, readNeeds, textMessage } from "./releases/reading.ts";
-import { readRevision, releaseParams, revisionOf } from "./releases/release.ts";
 
 export const helmValues = defineRead({
   name: "helm values",

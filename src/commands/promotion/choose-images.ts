@@ -16,6 +16,8 @@ export interface Chosen {
   /** Container → its new image. */
   readonly images: ReadonlyMap<string, string>;
   readonly highlights: readonly string[];
+  /** The cluster has all of these images. Its owner may still lack them. */
+  readonly alreadySo?: Refusal;
 }
 
 interface Destination {
@@ -52,7 +54,13 @@ export async function chooseImages(
   const [name, hint] = [fullName(live.ref), `What runs where: \`/ops versions ${live.ref.name}\``];
   if (shared.length === 0)
     return refuse("not-promotable", `No container of ${name} has the name of one in ${from}.`, hint);
-  if (images.size === 0) return refuse("already-so", `${name} already runs what runs in ${from}.`, hint);
+  const health = formatHealth(source, { from, now: ports.clock.now() });
+  if (images.size === 0)
+    return {
+      images: new Map([...written].filter(([container]) => source.images.has(container))),
+      highlights: [health],
+      alreadySo: refuse("already-so", `${name} already runs what runs in ${from}.`, hint),
+    };
   // Annotations speak of the workload's own program, which is in its first container.
   const [main] = now.keys();
   const commits = [...images].map(([container, image]) => {
@@ -65,7 +73,6 @@ export async function chooseImages(
       to: build(source.holder, image),
     });
   });
-  const health = formatHealth(source, { from, now: ports.clock.now() });
   return { images, highlights: [health, ...warningsOf(source, now, images), ...(await Promise.all(commits)).flat()] };
 }
 

@@ -4,22 +4,18 @@ import { formatObjectInProse } from "../../changes/drafts/change.ts";
 import { exactName, fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { podSpecPath } from "../../core/records/edit.ts";
-import { formatReleaseArgs } from "../../core/records/helm.ts";
+import { type Assignment, releaseIn } from "../../core/records/helm.ts";
 import { allObjectChanges, type Change, type Draft, type PlannedChange } from "../../core/records/plan.ts";
 import { environmentBefore, promotionVerb } from "../../core/records/promotion.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { flag, target, withKeyword, word } from "../../core/verbs/params.ts";
-import { helmReleaseOf } from "../../kubernetes/gitops/claimed-owners.ts";
-import { mergedValues } from "../../kubernetes/helm-values.ts";
 import { changedImages, formatVersion, imagesOfWorkload } from "../../kubernetes/images.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { setImage } from "../cluster/set-image.ts";
 import { workloads } from "../cluster/workloads/workloads.ts";
-import { findChangeable } from "../helm/releases/plan.ts";
 import { holderOf } from "../rollouts/argo/template.ts";
 import { type Chosen, chooseImages } from "./choose-images.ts";
-import { guessSettings } from "./helm-values.ts";
 
 export const promotion = defineChange({
   name: promotionVerb,
@@ -28,6 +24,7 @@ export const promotion = defineChange({
   // The approvers of a runbook or a schedule would not see the images that it promotes later.
   usableBy: ["agents"],
   stops: false,
+  defaultVia: "helm",
   schema: 1,
   access: setImage.access ?? [],
   edits: podSpecPath,
@@ -45,20 +42,21 @@ export const promotion = defineChange({
   observe: async (ports, args, context): Promise<Draft | Refusal> => {
     const from = sourceEnvironment(ports, args);
     if (isRefusal(from)) return from;
-    const live = await setImage.observe(ports, { target: args.target, images: "", undoIfWorse: false }, context);
+    const plain = { target: args.target, undoIfWorse: false, via: undefined };
+    const live = await setImage.observe(ports, { ...plain, images: "" }, context);
     if (isRefusal(live)) return live;
     const holder = holderOf(live);
     if (isRefusal(holder)) return holder;
     const { approved } = context;
     const chosen = approved ? asApproved(approved, holder, from) : await chooseImages(ports, { live, holder, from });
     if (isRefusal(chosen)) return chosen;
-    const images = [...chosen.images].map(([name, image]) => `${name}=${image}`).join(" ");
-    const patch = setImage.decide(live, { target: args.target, images, undoIfWorse: false }, context);
-    if (isRefusal(patch)) return patch;
-    const isOfApp = patch.risks.some(({ kind }) => kind === "gitops-owns");
-    const helmUpgrades = isOfApp || approved ? null : await helmUpgradesFor(ports, holder, chosen);
-    if (isRefusal(helmUpgrades)) return helmUpgrades;
-    const versions = [...new Set([...chosen.images.values()].map(formatVersion))].join(", ");
+    const present = [holder.object, context.declared?.object ?? holder.object].map(imagesOfWorkload);
+    const changed = [...chosen.images].filter(([name, image]) => present.some((one) => one.get(name) !== image));
+    const promoted = chosen.alreadySo !== undefined && changed.length > 0 ? changed : [...chosen.images];
+    const images = promoted.map(([name, image]) => `${name}=${image}`).join(" ");
+    const patch = setImage.decide(live, { ...plain, images }, context);
+    if (isRefusal(patch)) return { ...patch, ...chosen.alreadySo };
+    const versions = [...new Set(promoted.map(([, image]) => formatVersion(image)))].join(", ");
     const asSetImage = { verb: setImage.name, args: { target: exactName(live.ref), images } };
     return {
       ...patch,
@@ -71,7 +69,6 @@ export const promotion = defineChange({
         says: "Roll it back",
       },
       alsoDecidedAs: [asSetImage, patch.alsoDecidedAs ?? []].flat(),
-      ...(helmUpgrades && { helmUpgrades }),
     };
   },
   decide: (planned) => planned,
@@ -110,29 +107,23 @@ function asApproved(approved: readonly Change[], holder: Live, from: string): Ch
   const changes = allObjectChanges(approved as readonly PlannedChange[]);
   const own = changes.find(({ object }) => fullName(object) === fullName(holder.ref));
   const images = own === undefined ? new Map<string, string>() : changedImages(own);
-  if (images.size > 0) return { images, highlights: [`These images ran in ${from} when this was first requested.`] };
+  const highlights = [`These images ran in ${from} when this was first requested.`];
+  if (images.size > 0) return { images, highlights };
   const name = fullName(holder.ref);
+  // Where only the release lacked the images, the plan has them in its values alone.
+  const running = imagesOfWorkload(holder.object);
+  const runs = ({ value }: Assignment): boolean => [...running.values()].some((image) => image.includes(String(value)));
+  if (releaseIn(approved)?.assignments?.every(runs)) {
+    const alreadySo = refuse(
+      "already-so",
+      `${name} already runs what ran in ${from}.`,
+      `Its health: \`/ops status ${name}\``,
+    );
+    return { images: running, highlights, alreadySo };
+  }
   return refuse(
     "not-promotable",
     `The request set no image of ${name}, which now has the pod template.`,
     "Request it again.",
-  );
-}
-
-/** null where Helm does not own it. */
-async function helmUpgradesFor(
-  ports: Pick<Ports, "clusters" | "manifests">,
-  { ref, object }: Live,
-  { images }: Chosen,
-): Promise<readonly string[] | null | Refusal> {
-  const release = helmReleaseOf(object);
-  if (release === null) return null;
-  const { cluster } = ref;
-  const found = await findChangeable(ports, { release: release.name, namespace: release.namespace, cluster });
-  if (isRefusal(found)) return found;
-  const moves = [...images].map(([name, to]) => ({ from: imagesOfWorkload(object).get(name) ?? "", to }));
-  const guesses = guessSettings(mergedValues(found.current.defaults, found.current.values), moves);
-  return guesses.map(
-    (settings) => `helm upgrade ${formatReleaseArgs({ ...release, cluster })} --set-string ${settings}`,
   );
 }

@@ -25,12 +25,13 @@ export const resize = defineChange({
   alsoDecidedAs: ["scale"],
   usableBy: ["agents", "runbooks", "schedules"],
   stops: false,
+  defaultVia: "cluster",
   schema: 1,
   access: [...patchScales, patchRollouts],
   edits: replicasPath,
   summary: "Set the number of workers, and show what they cost",
   examples: ["resize query-cluster to 6 because the queue is long", "resize data/etl to 4"],
-  params: { target: scale.params.target, replicas: withKeyword("to", scale.params.replicas) },
+  params: { target: scale.params.target, replicas: withKeyword("to", scale.params.replicas), via: scale.params.via },
   needs: ["clusters", "systems", "policy", "prices"],
   async observe({ clusters, systems, policy, prices }, args, commandContext) {
     const workload = await scale.observe({ clusters }, { ...args, undoIfWorse: false }, commandContext);

@@ -39,6 +39,7 @@ export interface Config {
   readonly watches: WatchesConfig;
   readonly incidents: IncidentsConfig;
   readonly promotion: PromotionConfig;
+  readonly helm: { readonly upgradeByDefault: boolean };
   /** One entry per cluster. Empty if the file has no price list. */
   readonly prices: readonly (Prices & { readonly cluster: string })[];
   readonly runbooks: readonly Runbook[];

@@ -61,6 +61,8 @@ export interface RenderedRelease extends ReleaseContent {
   readonly hasOtherCrds: boolean;
   /** Unchanged values already give another checksum annotation than the stored one. */
   readonly renewsChecksums: boolean;
+  /** The texts of the running chart's templates, without those of its subcharts. */
+  readonly templates: () => readonly string[];
 }
 
 export interface WantedUpgrade {
@@ -70,6 +72,8 @@ export interface WantedUpgrade {
   readonly repositories: readonly ChartRepository[];
   /** When a request is planned again. Another archive under this version is refused. */
   readonly approved: PinnedChart | undefined;
+  /** The result is only compared, and never run, so it is not rendered a second time. */
+  readonly isTrial?: true;
 }
 
 export interface HelmRun {

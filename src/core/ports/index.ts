@@ -41,4 +41,6 @@ export interface Ports {
   readonly prices: PriceList;
   /** For the planner, not for verbs. Absent: no change is a commit. */
   readonly gitOwner?: Owner;
+  /** Likewise. Absent: no edit is a Helm upgrade. */
+  readonly helmOwner?: Owner;
 }

@@ -1,7 +1,7 @@
 // The port through which an object's owner, such as a GitOps app, plans a verb's edits in its own way.
 
 import type { Declared, Edits } from "../records/edit.ts";
-import type { Draft, PlannedChange } from "../records/plan.ts";
+import type { Draft, Invocation, PlannedChange } from "../records/plan.ts";
 import type { Refusal } from "../refusal.ts";
 import type { CommandContext } from "../verbs/context.ts";
 import type { Clusters } from "./clusters.ts";
@@ -13,6 +13,7 @@ export interface DryRunDraft {
 }
 
 export interface OwnerInput {
+  readonly invocation?: Invocation | undefined;
   /** Their `before` is what the cluster has. */
   readonly edits: Edits;
   /** The call that makes the edits in the cluster, or the verb's refusal where the cluster leaves nothing to do. */

@@ -4,6 +4,8 @@ import type { Locator } from "../kube/kube.ts";
 import type { Place } from "../policy/policy.ts";
 import type { PreviewedChange } from "./object-change.ts";
 
+export const helmUpgradeVerb = "helm upgrade";
+
 export interface ReleaseName {
   readonly namespace: string;
   readonly name: string;
@@ -15,9 +17,11 @@ export type ValuePath = readonly (string | number)[];
 /** One value that an upgrade changes. It is no credential. */
 export interface Assignment {
   readonly path: ValuePath;
-  /** A scalar or an empty list. An integer beyond 2^53 is the text of its digits. */
+  /** A scalar, an empty list or an empty map. An integer beyond 2^53 is the text of its digits. */
   readonly value: Json;
   readonly isInteger: boolean;
+  /** The key or the item is taken out of the release's values. Helm's null only hides a default of the chart. */
+  readonly isRemoval?: true;
 }
 
 /** One archive in a configured repository. */
@@ -68,6 +72,8 @@ export interface ReleaseChange extends ReleaseName {
   readonly places: readonly Place[];
   /** The other verbs that would make the same changes. The policy is asked about each. */
   readonly sameAs: readonly SameAs[];
+  /** For `--undo-if-worse`: the upgrade that would take this one back, as people may see it. */
+  readonly inverse?: ReleaseChange;
 }
 
 export interface SameAs {

@@ -6,6 +6,7 @@ import type { Access, ClusterNames } from "../kube/access.ts";
 import type { ObjectRef } from "../kube/kube.ts";
 import type { StepQuestion } from "../policy/policy.ts";
 import type { RiskFact } from "../policy/risk.ts";
+import type { Choice } from "../refusal.ts";
 import type { PlannedAccess } from "./access.ts";
 import type { PlannedUndo } from "./auto-undo.ts";
 import type { Commit, TriggeredBy } from "./ci.ts";
@@ -200,8 +201,10 @@ export interface Draft {
   readonly decidedAs?: Invocation;
   /** A rule must allow this command too. It gives the arguments for the verb's `alsoDecidedAs`, or adds to it. */
   readonly alsoDecidedAs?: Invocation | readonly Invocation[];
-  /** For a promotion of what Helm owns: the `helm upgrade` commands that may make this change. One is requested in its place. */
-  readonly helmUpgrades?: readonly string[];
+  /** The typed command, if the policy decides the plan as another verb's. Its rules apply too. */
+  readonly typedAs?: StepQuestion;
+  /** A better way to make the same change. The card has a button that requests it. */
+  readonly offer?: Choice;
   /** The bot undoes the change by itself. */
   readonly end?: PlannedEnd;
   /** What it runs or deploys: rules can ask for its CI result. */
@@ -247,8 +250,6 @@ export interface Plan extends Omit<Draft, "changes" | "restores">, Restoration {
   readonly schema: number;
   readonly changes: readonly PlannedChange[];
   readonly digest: Digest;
-  /** The typed command, if the bot chose another verb for it. Its rules apply too. */
-  readonly typedAs?: StepQuestion;
   /** The verb that was typed, if the line was read as another command. What restricts it holds too. */
   readonly typedWord?: string;
   /** Rules about them restrict the plan. They are outside the digest. */
@@ -270,7 +271,7 @@ export const remarksOf = ({ notRestored = [], highlights = [], notes }: Plan): r
 export function withTypedAs(first: Pick<Plan, "typedAs" | "typedWord" | "restored">, again: Plan): Plan {
   const { typedAs, typedWord, restored } = first;
   const worded = typedWord === undefined ? again : { ...again, typedWord };
-  return typedAs === undefined ? worded : { ...(restored && { restored }), ...worded, typedAs };
+  return typedAs === undefined ? worded : { ...(restored && { restored }), typedAs, ...worded };
 }
 
 /**

@@ -1,5 +1,7 @@
 // The traits that each verb declares because no plan shows them. The policy reads them through `Policy.verbs`.
 
+import type { Via } from "./via.ts";
+
 /** What can give a command besides a person. A verb that does not list one is refused to it. */
 export type Automation = "agents" | "runbooks" | "schedules";
 
@@ -32,6 +34,8 @@ export interface ChangeTraits {
   readonly usableBy: readonly Automation[];
   /** It stops or takes back running work, so the bot stops watching earlier requests on the same objects. */
   readonly stops: boolean;
+  /** How its edits reach what Helm owns. Absent: by an upgrade if it has the flag `--via`, and else by a patch. */
+  readonly defaultVia?: Via;
 }
 
 export interface ReadTraits {
@@ -59,6 +63,7 @@ export interface VerbTraits {
   readonly alsoDecidedAs?: readonly string[];
   readonly usableBy: readonly Automation[];
   readonly stops: boolean;
+  readonly defaultVia?: Via;
   readonly shows?: readonly BasicRead[];
   readonly showsKinds?: readonly string[];
 }

@@ -3,6 +3,7 @@
 import { roleOf } from "../../core/kube/role.ts";
 import type { Person } from "../../core/person.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
+import { helmUpgradeVerb, releaseIn } from "../../core/records/helm.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
@@ -37,7 +38,9 @@ export async function actAs(executing: ExecutionDeps, request: Request): Promise
   if (isRefusal(requester)) return requester;
   const another = checkSamePerson(request.requester, requester);
   if (another !== null) return another;
-  return { ...executing, requester, clusters: clustersAs(deps.clusters, requester, request.invocation.verb) };
+  // Whichever verb was typed, the policy has decided an upgrade as `helm upgrade`.
+  const verb = releaseIn(request.plan.changes)?.action === "upgrade" ? helmUpgradeVerb : request.invocation.verb;
+  return { ...executing, requester, clusters: clustersAs(deps.clusters, requester, verb) };
 }
 
 /**
@@ -71,6 +74,7 @@ export async function planAgain(acting: ExecutionContext, request: Request): Pro
   const plan = await preparePlan(deps, ports, {
     action,
     args: invoked.args,
+    invocation: invoked.invocation,
     commandContext: {
       ...commandContextOfRequest(request, requester),
       approved: request.plan.changes,

@@ -1,5 +1,6 @@
 // Defines what a plan is made from.
 
+import type { Invocation } from "../../core/records/plan.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 
@@ -7,6 +8,8 @@ export interface PlanInput {
   readonly action: AnyAction;
   /** As the action's own params read them, targets resolved. */
   readonly args: unknown;
+  /** As it was typed. No edit goes through Helm without it. */
+  readonly invocation?: Invocation;
   readonly commandContext: CommandContext;
   /** The request's key. Secret values enter the digest as HMACs under it. */
   readonly digestKey: string;

@@ -17,6 +17,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
+import { checkVia } from "./check-via.ts";
 import { askOwners } from "./owners.ts";
 import { planDigest } from "./plan-digest.ts";
 import type { PlanInput } from "./plan-input.ts";
@@ -81,7 +82,7 @@ async function planDirectly({ config }: Planning, ports: Ports, input: PlanInput
 async function planOf(deps: Planning, ports: Ports, input: PlanInput): Promise<Plan | Refusal> {
   const { action, commandContext } = input;
   const decide = (context: CommandContext) => observeAndDecide(ports, { ...input, commandContext: context });
-  const routed = await routeEdits(ports, { ...input, decide }, await planDirectly(deps, ports, input));
+  const routed = checkVia(input, await routeEdits(ports, { ...input, decide }, await planDirectly(deps, ports, input)));
   if (isRefusal(routed)) return routed;
   const { draft, changes } = routed;
   const ownerNotes = await askOwners(ports.clusters, { changes, risks: draft.risks }, commandContext);

@@ -13,7 +13,7 @@ import type { Effects } from "../../core/ports/effects.ts";
 import type { People } from "../../core/ports/people.ts";
 import { undoIfWorseParam } from "../../core/records/auto-undo.ts";
 import { commitIn } from "../../core/records/git.ts";
-import { releaseIn } from "../../core/records/helm.ts";
+import { helmUpgradeVerb, releaseIn } from "../../core/records/helm.ts";
 import { type Invocation, objectChanges, type Plan, runbookChangeIn } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
@@ -75,12 +75,15 @@ export async function questionAbout(
   ];
   const ofRunbook = procedure === undefined ? [] : stepQuestions(procedure);
   const ofUndo = plan.undoIfWorse?.questions ?? [];
-  const steps = [...also, ...(plan.typedAs === undefined ? [] : [plan.typedAs]), ...ofRunbook, ...ofUndo];
-  const ofPlan = impliedByPlan(plan, { ...command, intent: invoked.action.intent }, where.environmentOf);
+  const steps = [...also, ...(plan.typedAs === undefined ? [] : [withName(plan.typedAs)]), ...ofRunbook, ...ofUndo];
+  const intent = command.verb === helmUpgradeVerb ? "apply" : invoked.action.intent;
+  const ofPlan = impliedByPlan(plan, { ...command, intent }, where.environmentOf);
+  // A typed verb that has a step of its own is asked about its target, and not about all objects of a release.
+  const words = [invoked.action.name === plan.typedAs?.verb ? undefined : invoked.action.name, plan.typedWord];
   const implied = [
     ...ofPlan.map((one) => ({ ...one, args: { ...one.args, ...named } })),
     ...withTypedPlaces([], command, typedPlacesOf(procedure?.steps ?? [])),
-    ...typedWordQuestions([invoked.action.name, plan.typedWord], { ...command, ...about }, base(invoked, asked).args),
+    ...typedWordQuestions(words, { ...command, ...about }, base(invoked, asked).args),
   ];
   const repository = commitIn(plan.changes)?.repository;
   return questionOf({

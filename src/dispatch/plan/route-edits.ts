@@ -17,7 +17,7 @@ type Decide = (commandContext: CommandContext) => Promise<Draft | Refusal>;
 /** `direct` is the verb's own answer after its dry run. Without edits it is returned as it is. */
 export async function routeEdits(
   ports: Ports,
-  { action, commandContext, digestKey, decide }: PlanInput & { readonly decide: Decide },
+  { action, invocation, commandContext, digestKey, decide }: PlanInput & { readonly decide: Decide },
   direct: DryRunDraft | Refusal,
 ): Promise<DryRunDraft | Refusal> {
   // The bot ends a temporary change by a call of its own.
@@ -26,6 +26,7 @@ export async function routeEdits(
   if (action.edits === undefined) throw new Error(`${action.name} returns edits, and does not declare them`);
   const { clusters } = ports;
   const input: OwnerInput = {
+    invocation,
     edits,
     direct,
     decideFrom: async (declared) => fromOwner(clusters, await decide({ ...commandContext, declared })),
@@ -33,7 +34,10 @@ export async function routeEdits(
     commandContext,
     digestKey,
   };
-  const owners = [["git", ports.gitOwner]] as const;
+  const owners = [
+    ["git", ports.gitOwner],
+    ["helm", ports.helmOwner],
+  ] as const;
   for (const [name, owner] of owners) {
     const planned = name === (commandContext.owner ?? name) ? await owner?.(input) : null;
     if (planned) return planned;

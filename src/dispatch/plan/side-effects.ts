@@ -24,7 +24,7 @@ interface Context {
 
 export function sideEffectQuestions(context: Context): readonly StepQuestion[] {
   const commit = commitIn(context.plan.changes);
-  if (commit === undefined) return ofPromotedRelease(context);
+  if (commit === undefined) return ofUpgradeForEdits(context);
   const waiting = commit.waiting.objects.flatMap((change) => ofWaitingObject(context, commit, change));
   const syncs = waiting.length === 0 ? [] : commit.sameAs.filter(({ verb }) => verb === "sync");
   return [
@@ -94,13 +94,17 @@ function ofSync({ plan }: Context, { apps }: CommitChange, { args, places }: Sam
   ];
 }
 
-/** A promotion asks for images. Its upgrade may also take back a manual `scale`, or delete an object. */
-function ofPromotedRelease(context: Context): readonly StepQuestion[] {
+/** The upgrade that makes a verb's edits may also take back a manual `scale`, or delete an object. */
+function ofUpgradeForEdits(context: Context): readonly StepQuestion[] {
   const { changes, typedAs } = context.plan;
-  const objects = typedAs?.verb === promotionVerb ? (releaseIn(changes)?.objects ?? []) : [];
-  return objects.flatMap((change) =>
+  const release = releaseIn(changes);
+  if (typedAs === undefined || release?.action !== "upgrade") return [];
+  // A promotion names no images: all that the typed workload gets are the promoted ones.
+  const asked =
+    typedAs.verb === promotionVerb ? { verb: "set image", args: { target: typedAs.args.target ?? "" } } : typedAs;
+  return release.objects.flatMap((change) =>
     commandsFor(change, "scale", [])
-      .filter(({ verb, args }) => verb !== "apply" && (verb !== "set image" || args.target !== typedAs?.args.target))
+      .filter((one) => one.verb !== "apply" && !isAskedFor(one, asked))
       .map((one) => asTyped(context, change, { ...one, cause: `The upgrade also changes ${change.object.name}` })),
   );
 }

@@ -269,8 +269,16 @@ function buttonParts({ request, progress, undoCommand }: CardFacts): readonly Pa
 
 const endButtons = (request: Request, undoCommand: string): readonly Button[] => [
   ...commitAgainButtons(request),
+  ...offerButtons(request),
   { action: "run-command", label: leavesCommit(request) ? "Plan the revert" : "Plan the undo", value: undoCommand },
 ];
+
+/** Nobody should make a change last that has failed, or that the bot takes back. */
+function offerButtons({ plan: { offer }, state, autoUndo }: Request): readonly Button[] {
+  const isUndone = ["requested", "held", "undone"].includes(autoUndo?.state ?? "");
+  if (offer === undefined || isUndone || (state !== "pending" && state !== "done")) return [];
+  return [{ action: "run-command", label: offer.label, value: offer.command }];
+}
 
 /** A request of its own, for whoever presses it. */
 function deletionButtons({ id }: Request, progress: Progress | null): readonly Button[] {
@@ -289,7 +297,7 @@ function votingButtons(request: Request, value: string): Part {
   const buttons = [
     ...reviewButtons(request),
     ...(request.requirement === null ? [] : [deny]),
-    ...(request.state === "pending" ? [looking] : []),
+    ...(request.state === "pending" ? [looking, ...offerButtons(request)] : []),
   ];
   const more: readonly Button[] = [
     { action: "show-request", label: "Details", value },

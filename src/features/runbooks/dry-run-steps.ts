@@ -61,6 +61,7 @@ type Outline = Pick<
   | "undo"
   | "decidedAs"
   | "alsoDecidedAs"
+  | "typedAs"
   | "typedObjects"
   | "sensitive"
   | "highlights"
@@ -260,7 +261,7 @@ async function risksToday({ planner, commandContext }: DryRunContext, undo: Invo
   return isRefusal(plan) ? [] : plan.risks;
 }
 
-type Changing = Pick<Plan, "changes" | "risks" | "alsoDecidedAs" | "typedObjects">;
+type Changing = Pick<Plan, "changes" | "risks" | "alsoDecidedAs" | "typedAs" | "typedObjects">;
 
 /** The policy is asked about the risks that the runbook permits as if the step had them. */
 function changing(
@@ -282,12 +283,14 @@ function changing(
     step: stepTitle(step),
     verb,
     verbKind: "change",
+    ...(plan.typedAs && { typed: plan.typedAs.verb }),
     args,
     ...about,
     ...(implied.length === 0 ? {} : { implied }),
   };
   const others = alsoAsked({ action, invocation: { verb, args } }, plan, about);
-  const alsoAsks = others.map((one) => ({ ...one, step: asks.step, typed: verb }));
+  const typed = plan.typedAs?.verb ?? verb;
+  const alsoAsks = [others, plan.typedAs ?? []].flat().map((one) => ({ ...one, step: asks.step, typed }));
   return {
     step: { ...step, risks: about.risks.toSorted(), asks, ...(alsoAsks.length === 0 ? {} : { alsoAsks }) },
     risks,

@@ -12,6 +12,7 @@ import { numberAt } from "../../core/json/json.ts";
 import { fullName, labelsOf } from "../../core/kube/kube.ts";
 import type { Question, Requirement } from "../../core/policy/policy.ts";
 import { commitIn } from "../../core/records/git.ts";
+import { releaseIn } from "../../core/records/helm.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import type { Command } from "../../core/records/planned-runbook.ts";
@@ -35,7 +36,7 @@ import { createRequest } from "../../dispatch/request/create.ts";
 import { haltFor, haltKindOf } from "../../dispatch/request/on-hold.ts";
 import { approvalStep } from "./model/step-verbs.ts";
 import type { StepInvoked } from "./plan-step.ts";
-import { invokeStep, planStep, reachOf } from "./plan-step.ts";
+import { invokeStep, planStep, reachOf, targetObjects } from "./plan-step.ts";
 import { deadlineOf } from "./state-machine.ts";
 import type { StepContext, StepMove } from "./step-context.ts";
 import { afterRefusal, personOfStep, requesterAt, stepDone, stepFailed } from "./step-context.ts";
@@ -176,10 +177,12 @@ async function beyondApproval(
   const other = reach.find((one) => !step.reach.includes(one));
   if (other !== undefined) return `It would change ${other}, which is not the one that was approved.`;
   const isBackAfterHours = run.backAt !== null && !risks.some(({ kind }) => kind === "autoscaler-owns");
+  const targets = targetObjects(planned.invoked).map(fullName);
+  const scaled = objects[0] ?? releaseIn(changes)?.objects.find(({ object }) => targets.includes(fullName(object)));
   if (
     isBackAfterHours &&
     undone?.replicas !== undefined &&
-    undone.replicas !== numberAt(objects[0]?.before, 0, "spec", "replicas")
+    undone.replicas !== numberAt(scaled?.before, 0, "spec", "replicas")
   )
     return "Somebody has changed its replicas since the schedule set them.";
   // A service must not stay down because putting back what was there has a lesser risk. The policy is asked all the same.

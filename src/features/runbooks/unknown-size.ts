@@ -10,9 +10,15 @@ export const setsReplicas = ({ verb }: Pick<Plan, "verb">): boolean => verb === 
 /** With the risks that it has if the workload is larger at its turn. */
 export function withUnknownSize(plan: Plan, touched: ReadonlyMap<string, unknown>): Plan {
   const [change] = objectChanges(plan.changes);
-  if (!setsReplicas(plan) || change === undefined) return plan;
-  const [from = 0, to = 0] = [change.before, change.after].map((one) => numberAt(one, 0, "spec", "replicas"));
-  const object = fullName(change.object);
+  // An upgrade may list no object, since the release has these replicas today.
+  const scaled = change?.object ?? (plan.typedAs && plan.typedObjects?.[0]?.object);
+  if (!setsReplicas(plan) || scaled === undefined) return plan;
+  const inRelease = plan.typedAs?.places[0]?.replicas;
+  const [from = 0, to = 0] =
+    change === undefined
+      ? [inRelease?.before, inRelease?.after]
+      : [change.before, change.after].map((one) => numberAt(one, 0, "spec", "replicas"));
+  const object = fullName(scaled);
   if (from > to || (from < to && !touched.has(object))) return plan;
   const down: RiskFact = { kind: "scale-down", level: "low", says: `${object} may lose replicas.`, object };
   const zero: RiskFact = {

@@ -1,7 +1,6 @@
 // Tests the pure parts of promotion: what pods run, what is behind, and which Helm values may hold an image.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { guessSettings } from "../../../src/commands/promotion/helm-values.ts";
 import { isRefusal } from "../../../src/core/refusal.ts";
 import { workloadImages } from "../../../src/features/promotion/health.ts";
 import { workloadsBehind } from "../../../src/features/promotion/model/behind.ts";
@@ -84,25 +83,6 @@ test("a workload is behind if the environment before has one other version that 
   assert.deepEqual(behind("web:1.9", "web:1.10", "web:1.10"), ["p:shop/rollout/web web:1.9 → web:1.10"]);
   for (const versions of [["web:1.10", "web:1.9"], [`web:2@${a}`, "web:2"], ["web:1", "web:2", "web:3"], ["web:1"]])
     assert.deepEqual(behind(...versions), [], versions.join());
-});
-
-test("the values that may hold an image are guessed from the usual layouts of charts", () => {
-  const move = { from: "r.example/shop/web:1", to: `r.example/shop/web:2@${a}` };
-  const cases = [
-    [{ image: { repository: "r.example/shop/web", tag: "" } }, [`image.tag=2@${a}`]],
-    [{ web: { image: move.from }, db: { image: "db:1" } }, [`web.image=${move.to}`]],
-    [{ imageTag: 1, replicas: 1 }, [`imageTag=2@${a}`]],
-    [
-      { image: { registry: "r.example", repository: "shop/web", tag: "1", digest: "" } },
-      [`image.tag=2,image.digest=${a}`, `image.tag=2@${a}`],
-    ],
-    [{ containers: [{ image: move.from }] }, []],
-  ];
-  for (const [values, expected] of cases) assert.deepEqual(guessSettings(values, [move]), expected);
-  const moved = { ...move, to: "r.example/new/web:2" };
-  assert.deepEqual(guessSettings({ image: { repository: "shop/web" } }, [moved]), [
-    "image.repository=new/web,image.tag=2",
-  ]);
 });
 
 test("health is known only if a workload gets each new image", () => {

@@ -3,11 +3,11 @@ import { stringify } from "yaml";
 import { revisionSecret } from "../../../demo/cluster/seed/helm.ts";
 import { type GitTestEnv, startGitTestEnv } from "../../support/git.ts";
 import { digestOf, type Staging, startStaging } from "../../support/promotion.ts";
-import { grantAccountRights, noRateLimit, withRunbooks } from "../../support/runbooks.ts";
+import { accountUser, grantAccountRights, noRateLimit, withRunbooks } from "../../support/runbooks.ts";
 import { type Teardown, withStore } from "../../support/test-env.ts";
 import { type Requested, readWay, type Way } from "./questions.ts";
 import { direct, plan, planApply } from "./requests.ts";
-import { fakeRenders, image, makeBotAdmin, push, rollOut, sync, workload } from "./stage.ts";
+import { fakeRenders, image, makeAdmin, makeBotAdmin, push, rollOut, sync, workload } from "./stage.ts";
 
 const promoted = (name: string): string => `v3@${digestOf(image(name, "v3"))}`;
 const setImage = (name: string, tag: string): string => `set image ${name} app=${image(name, tag)}`;
@@ -20,7 +20,10 @@ const steps = [
 
 export async function planWays(t: Teardown): Promise<readonly Way[]> {
   const staging = await startStaging(t);
-  const ofRunbooks = withRunbooks({ release: { cluster: "production", namespace: "marketing", steps } });
+  const ofRunbooks = withRunbooks({
+    release: { cluster: "production", namespace: "marketing", steps },
+    stop: { cluster: "production", namespace: "web", steps: [{ name: "stop", command: "scale front 0 --via helm" }] },
+  });
   const places = ["replicas", "image"].map((value) => ({
     workload: "production:marketing/left",
     value,
@@ -31,6 +34,7 @@ export async function planWays(t: Teardown): Promise<readonly Way[]> {
     settings: { places },
   });
   makeBotAdmin(testEnv);
+  makeAdmin(testEnv, accountUser);
   grantAccountRights(testEnv);
   const release = helmRelease(t);
   stage(staging);
@@ -97,7 +101,8 @@ async function ofSharedValues(testEnv: GitTestEnv): Promise<readonly Way<Request
 
 function helmRelease(t: Teardown) {
   const annotations = { "meta.helm.sh/release-name": "pair", "meta.helm.sh/release-namespace": "web" };
-  const revision = (number: number, tag: string, replicas: number) => ({
+  const migration = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "limits" } };
+  const revision = (number: number, tag: string, replicas: number, ofBack = replicas) => ({
     name: "pair",
     revision: number,
     status: "deployed",
@@ -105,11 +110,14 @@ function helmRelease(t: Teardown) {
     values: { image: { repository: "registry.example/front", tag } },
     objects: [
       workload("front", { tag, replicas, namespace: "web", annotations }),
-      workload("back", { replicas, namespace: "web", annotations }),
+      workload("back", { replicas: ofBack, namespace: "web", annotations }),
     ],
+    hooks: [{ path: "hook.yaml", events: ["pre-upgrade"], manifest: JSON.stringify(migration) }],
   });
   fakeRenders(t, [
     ["replicas=1", revision(2, "latest", 1)],
+    ["replicas=0", revision(2, "v1", 0, 2)],
+    ['"latest"', revision(2, "latest", 2)],
     ["v3@", revision(2, promoted("front"), 2)],
     ["", revision(2, "v1", 2)],
   ]);
@@ -127,7 +135,10 @@ async function ofHelm(
     one.metadata.name === "back" ? { ...one, spec: { ...one.spec, replicas: 4 } } : one,
   );
   await rollOut(testEnv, live, "helm");
-  return [
+  const [front] = release.objects;
+  const besides = await direct(testEnv, "scale back 2");
+  const stop = await direct(testEnv, "scale front 0", "helm upgrade pair --set replicas=0 -n web");
+  const ways = [
     {
       ...(await plan(testEnv, "helm upgrade pair --set replicas=1,image.tag=latest -n web")),
       asked: await direct(testEnv, "scale front 1", "scale back 1", setImage("front", "latest")),
@@ -136,9 +147,25 @@ async function ofHelm(
     {
       ...(await plan(testEnv, "promote front to production", /by helm upgrade/)),
       asked: await direct(testEnv, setImage("front", promoted("front"))),
-      besides: await direct(testEnv, "scale back 2"),
+      besides,
     },
+    {
+      ...(await plan(testEnv, `${setImage("front", "latest")} --via helm`, /by helm upgrade/)),
+      asked: await direct(
+        testEnv,
+        setImage("front", "latest"),
+        "helm upgrade pair --set-string image.tag=latest -n web",
+      ),
+      besides,
+    },
+    { ...(await plan(testEnv, "scale front 0 --via helm", /by helm upgrade/)), asked: stop, besides },
+    { ...(await plan(testEnv, "run runbook stop")), asked: [], besides: stop.slice(0, 1) },
   ];
+  // The cluster has the hot fix already, so only the release changes.
+  await rollOut(testEnv, [{ ...front, spec: { ...front.spec, replicas: 0 } }]);
+  const hotFix = await plan(testEnv, "scale web/front 0 --via helm", /by helm upgrade/);
+  const upgrade = await direct(testEnv, "helm upgrade pair --set replicas=0 -n web");
+  return [...ways, { ...hotFix, asked: [...stop.slice(0, 1), ...upgrade], besides }];
 }
 
 async function ofPlainWorkload(testEnv: GitTestEnv): Promise<readonly Way<Requested>[]> {

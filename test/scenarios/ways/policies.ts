@@ -25,6 +25,7 @@ const condition: fc.Arbitrary<Partial<Match>> = fc.oneof(
     { args: { replicas: ["0", "1"] } },
     { args: { replicas: ["2", "3"] } },
     { args: { namespace: ["argocd"] } },
+    { args: { set: ["replicas=*"] } },
     expression("has(args.replicas) && int(args.replicas) < 3"),
   ),
   fc.constantFrom<Partial<Match>>(
@@ -37,6 +38,7 @@ const condition: fc.Arbitrary<Partial<Match>> = fc.oneof(
   fc.constantFrom<Partial<Match>>(
     { risks: ["scale-to-zero", "scale-down"] },
     { risks: ["mutable-tag"] },
+    { risks: ["runs-code"] },
     { newRisks: ["all-pods-restart"] },
   ),
 );

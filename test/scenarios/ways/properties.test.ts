@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { checkBreakGlass } from "../../../src/approvals/policy/break-glass.ts";
 import { decidePolicy } from "../../../src/approvals/policy/policy.ts";
 import { solve } from "../../../src/approvals/quorum/quorum.ts";
-import type { Decision, Policy, Question, Rule } from "../../../src/core/policy/policy.ts";
+import type { Decision, Policy, Question, Rule, StepQuestion } from "../../../src/core/policy/policy.ts";
 import type { IncidentFacts } from "../../../src/core/records/incident-powers.ts";
 import { makePerson, makeRequirement, makeRule, votes } from "../../approvals/make.ts";
 import "../../support/property-seed.ts";
@@ -50,7 +50,11 @@ function runsWith(decision: Decision): readonly boolean[] {
 }
 
 /** The exceptions of docs/policy/policy.md. They hold only for what was asked for. */
-function withExceptions({ question: direct }: Planned, { question: way }: Way): Question {
+function withExceptions({ question: direct }: Planned, way: Way): Question {
+  return { ...asPartOf(way, direct), steps: (direct.steps ?? []).map((step) => asPartOf(way, step)) };
+}
+
+function asPartOf<Q extends Question | StepQuestion>({ question: way }: Way, direct: Q) {
   const { newRisks: _, cataloguedRisks: __, ...rest } = direct;
   return {
     ...rest,
@@ -63,7 +67,7 @@ function withExceptions({ question: direct }: Planned, { question: way }: Way): 
   };
 }
 
-test("Guarantee (policy): A commit, a Helm upgrade, a promotion, a runbook, a schedule or an undo is denied whenever the direct command is, and needs no fewer approvals", () => {
+test("Guarantee (policy): A commit, a Helm upgrade, an edit through Helm, a promotion, a runbook, a schedule or an undo is denied whenever the direct command is, and needs no fewer approvals", () => {
   const seen = new Set<string>();
   const property = fc.property(policies, (policy) => {
     for (const way of ways) {
@@ -99,6 +103,22 @@ test("Guarantee (policy): Break-glass starts no plan that also does what it coul
       }
   });
   fc.assert(property, { numRuns: runs(3_000) });
+  assert.ok(started > 0);
+});
+
+test("Guarantee (policy): Break-glass starts an edit through Helm only if it reaches both the typed verb and helm upgrade", () => {
+  const edits = ways.filter(({ command }) => command.endsWith("--via helm"));
+  let started = 0;
+  const property = fc.property(policies, ({ breakGlass }) => {
+    const allows = ({ request }: Planned, question: Question): boolean =>
+      checkBreakGlass(breakGlass, { request, by: person, question }) === null;
+    for (const way of edits.filter((one) => allows(one, one.question)))
+      for (const direct of way.asked) {
+        started += 1;
+        assert.ok(allows(direct, withExceptions(direct, way)), `“${way.command}” gets “${direct.command}” through`);
+      }
+  });
+  fc.assert(property, { numRuns: runs(1_000) });
   assert.ok(started > 0);
 });
 

@@ -49,7 +49,7 @@ export async function rollOut(
   const isReady = ({ metadata: { name, namespace }, spec }: ReturnType<typeof workload>): boolean => {
     const { metadata, status } = JSON.parse(JSON.stringify(objects.get({ kind: "Deployment", namespace, name })));
     const counts = [status?.replicas, status?.updatedReplicas, status?.availableReplicas];
-    return status?.observedGeneration === metadata.generation && counts.every((count) => count === spec.replicas);
+    return status?.observedGeneration === metadata.generation && counts.every((count = 0) => count === spec.replicas);
   };
   await until(
     { what: "the workloads to be ready", withinMs: 60_000, everyMs: 20 },
@@ -88,13 +88,15 @@ export function fakeRenders(t: Teardown, renders: readonly (readonly [string, Sa
   t.after(async () => void Object.assign(process.env, { PATH }));
 }
 
-export function makeBotAdmin({ cluster }: TestEnv): void {
+export const makeBotAdmin = (testEnv: TestEnv): void => makeAdmin(testEnv, "countersign");
+
+export function makeAdmin({ cluster }: TestEnv, user: string): void {
   const apiGroup = "rbac.authorization.k8s.io";
   cluster.objects.put({
     apiVersion: `${apiGroup}/v1`,
     kind: "ClusterRoleBinding",
-    metadata: { name: "everything" },
+    metadata: { name: `everything-${user}` },
     roleRef: { apiGroup, kind: "ClusterRole", name: "cluster-admin" },
-    subjects: [{ apiGroup, kind: "User", name: "countersign" }],
+    subjects: [{ apiGroup, kind: "User", name: user }],
   });
 }

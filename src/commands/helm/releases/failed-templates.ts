@@ -3,11 +3,11 @@
 import { type JsonObject, mapAt, textAt } from "../../../core/json/json.ts";
 import type { Helm, RevisionHead } from "../../../core/ports/helm.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import type { HelmPorts } from "../../../features/helm/model/release.ts";
 import { fieldDifferences } from "../../../kubernetes/diff.ts";
 import { helmReleaseOf } from "../../../kubernetes/gitops/claimed-owners.ts";
 import { imagesOf, type Revision } from "../../../kubernetes/history.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
-import type { HelmPorts } from "./release.ts";
 
 /** As many as Helm keeps by default. */
 const maxRevisions = 10;

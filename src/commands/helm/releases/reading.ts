@@ -7,8 +7,14 @@ import type { Helm, RevisionHead } from "../../../core/ports/helm.ts";
 import type { Ports } from "../../../core/ports/index.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { Target } from "../../../core/verbs/params.ts";
+import {
+  type FoundRelease,
+  findRelease,
+  type HelmPorts,
+  type ReleaseArgs,
+  secretOf,
+} from "../../../features/helm/model/release.ts";
 import { clusterFor, scopeIn } from "../../../kubernetes/live/cluster-scope.ts";
-import { type FoundRelease, findRelease, type HelmPorts, type ReleaseArgs, secretOf } from "./release.ts";
 
 export const readNeeds = ["clusters", "manifests", "checks"] as const;
 type ReadPorts = HelmPorts & Pick<Ports, "checks">;

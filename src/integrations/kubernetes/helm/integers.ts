@@ -21,14 +21,27 @@ export function integerArgs(
   assignments: readonly Assignment[],
   stored: StoredIntegers,
 ): readonly string[] {
-  const typed = assignments
-    .filter(({ path, isInteger }, index) => isInteger && isKept(path, assignments.slice(index + 1)))
-    .map(({ path, value }) => `--set=${formatValuePath(path)}=${String(value)}`);
+  const typed = assignments.flatMap(({ path, value, isInteger }, index) =>
+    isInteger ? setArgs(pathAfter(path, assignments.slice(index + 1)), String(value)) : [],
+  );
   return [...storedArgs(release, assignments, stored), ...typed];
 }
 
-const isKept = (path: ValuePath, later: readonly Assignment[]): boolean =>
-  !later.some((one) => isReplacedBy(path, one.path));
+const setArgs = (path: ValuePath | null, digits: string): readonly string[] =>
+  path === null ? [] : [`--set=${formatValuePath(path)}=${digits}`];
+
+/** Where a value is after these assignments. null: it is gone. The removal of an item moves the later ones up. */
+function pathAfter(start: ValuePath, later: readonly Assignment[]): ValuePath | null {
+  return later.reduce<ValuePath | null>((path, one) => {
+    if (path === null || isReplacedBy(path, one.path)) return null;
+    const depth = one.path.length - 1;
+    const [own, removed] = [path[depth], one.path[depth]];
+    const isMoved = one.isRemoval && typeof own === "number" && typeof removed === "number" && own > removed;
+    return isMoved && one.path.slice(0, -1).every((step, index) => step === path[index])
+      ? path.with(depth, own - 1)
+      : path;
+  }, start);
+}
 
 /** The likeliest first, and no two that would make the same call. */
 export function typingsToTry(release: JsonObject): readonly StoredIntegers[] {
@@ -50,7 +63,7 @@ function storedArgs(
   const numbers = wholeNumbersIn(
     maskFields(config, () => ""),
     [],
-  ).filter(({ path }) => isKept(path, assignments));
+  ).filter(({ path }) => pathAfter(path, assignments) !== null);
   const printed = printedNumbers(release);
   const isInteger = ({ value }: WholeNumber): boolean =>
     stored === "all" || (Math.abs(value) < exponentFrom ? stored === "most" : !printed.floats.has(Math.abs(value)));
@@ -59,7 +72,7 @@ function storedArgs(
     .slice(0, maxArguments)
     .flatMap(({ path, value }) => {
       const digits = digitsOf(release, { path, value }, printed);
-      return isInt64(digits) ? [`--set=${formatValuePath(path)}=${digits}`] : [];
+      return isInt64(digits) ? setArgs(pathAfter(path, assignments), digits) : [];
     });
 }
 

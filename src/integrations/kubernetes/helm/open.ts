@@ -1,7 +1,7 @@
 // Implements the Helm port for one cluster and one caller.
 
 import { yieldToEventLoop } from "../../../core/async/event-loop.ts";
-import { isJsonObject, type JsonObject, mapAt } from "../../../core/json/json.ts";
+import { isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { jsonLimits, tryJson } from "../../../core/json/read-json.ts";
 import type { ChartRepository } from "../../../core/ports/chart-repositories.ts";
 import type { Helm, HelmRun, RenderedRelease, RevisionHead, WantedUpgrade } from "../../../core/ports/helm.ts";
@@ -34,12 +34,16 @@ export interface HelmParts extends Unpacking {
   readonly searchPath: string;
 }
 
+/** A port is opened for one plan. Its search for values would otherwise render the unchanged release for each trial. */
+type DryRuns = Map<string, Promise<JsonObject | Refusal>>;
+
 const renderWithinMs = 60_000;
 /** Helm itself gives each hook five minutes. */
 const runWithinMs = 20 * minuteMs;
 
 export function openHelm(parts: HelmParts): Helm {
   const { reader, known, key } = parts;
+  const dryRuns: DryRuns = new Map();
   return {
     releases: (namespace) => releasesIn(reader, namespace),
     history: (release) => historyOf(reader, release),
@@ -60,7 +64,7 @@ export function openHelm(parts: HelmParts): Helm {
       return known.hide(tagged);
     },
     checkProgram: () => (findHelm(parts.searchPath) === null ? noProgram() : null),
-    render: (head, wanted) => render(parts, head, wanted),
+    render: (head, wanted) => render({ ...parts, dryRuns }, head, wanted),
     run: (change, how, repositories) => run(parts, change, how, repositories),
   };
 }
@@ -73,22 +77,35 @@ function noProgram(): Refusal {
   );
 }
 
-async function render(parts: HelmParts, head: RevisionHead, wanted: WantedUpgrade): Promise<RenderedRelease | Refusal> {
+async function render(
+  parts: HelmParts & { readonly dryRuns: DryRuns },
+  head: RevisionHead,
+  wanted: WantedUpgrade,
+): Promise<RenderedRelease | Refusal> {
   const release = await storedRelease(parts.reader, head);
   if (isRefusal(release)) return release;
   const charts = await chartsFor(release, wanted, parts.manifests);
   if (isRefusal(charts)) return charts;
   const place = { ...head, cluster: parts.reader.cluster };
+  const cachedDryRun = (upgrade: Upgrade) => {
+    const input = JSON.stringify([head.uid, upgrade.chart.pin, upgrade.assignments, upgrade.stored]);
+    const result = parts.dryRuns.get(input) ?? dryRun(parts, place, upgrade);
+    parts.dryRuns.set(input, result);
+    return result;
+  };
   const rendered = await renderUpgrade(
-    { place, release, charts, dryRun: (upgrade) => dryRun(parts, place, upgrade), key: parts.key },
-    wanted.assignments,
+    { place, release, charts, dryRun: (upgrade) => dryRun(parts, place, upgrade), cachedDryRun, key: parts.key },
+    wanted,
   );
   if (isRefusal(rendered)) return rendered;
   const content = await contentOf(rendered.release, parts);
   if (isRefusal(content)) return content;
   const { pin, crds } = charts.next;
   const hasOtherCrds = crds.some((one) => !charts.running.crds.includes(one));
-  return { ...content, pin, hasOtherCrds, storedIntegers: rendered.stored, renewsChecksums: rendered.renewsChecksums };
+  const templates = () =>
+    listAt(release, "chart", "templates").map((file) => Buffer.from(textAt(file, "data"), "base64").toString());
+  const { stored: storedIntegers, renewsChecksums } = rendered;
+  return { ...content, pin, hasOtherCrds, storedIntegers, renewsChecksums, templates };
 }
 
 async function dryRun(parts: HelmParts, place: ReleaseLocation, upgrade: Upgrade): Promise<JsonObject | Refusal> {

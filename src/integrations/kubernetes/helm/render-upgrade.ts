@@ -1,6 +1,7 @@
 // Renders a Helm upgrade so that only what was typed changes, using number types that reproduce the manifest.
 
 import type { JsonObject } from "../../../core/json/json.ts";
+import type { WantedUpgrade } from "../../../core/ports/helm.ts";
 import {
   type Assignment,
   formatReleaseArgs,
@@ -28,6 +29,8 @@ interface Renderer {
   readonly release: JsonObject;
   readonly charts: Charts;
   readonly dryRun: (upgrade: Upgrade) => Promise<JsonObject | Refusal>;
+  /** May give the result of an earlier dry run with the same input. */
+  readonly cachedDryRun: Renderer["dryRun"];
   readonly key: Uint8Array;
 }
 
@@ -39,13 +42,13 @@ interface Rendered {
 
 export async function renderUpgrade(
   renderer: Renderer,
-  assignments: readonly Assignment[],
+  { assignments, isTrial }: Pick<WantedUpgrade, "assignments" | "isTrial">,
 ): Promise<Rendered | Refusal> {
-  const { place, release: base, charts, dryRun, key } = renderer;
+  const { place, release: base, charts, dryRun, cachedDryRun, key } = renderer;
   const failures: Refusal[] = [];
   const mismatches: Refusal[] = [];
   for (const stored of typingsToTry(base)) {
-    const unchanged = await dryRun({ base, chart: charts.running, assignments: [], stored });
+    const unchanged = await cachedDryRun({ base, chart: charts.running, assignments: [], stored });
     const same = isRefusal(unchanged) ? unchanged : (checkUnchanged(renderer, unchanged) ?? unchanged);
     if (isRefusal(same)) {
       mismatches.push(same);
@@ -53,12 +56,12 @@ export async function renderUpgrade(
     }
     const upgrade = { base, chart: charts.next, assignments, stored };
     // The new values may turn on a template that compares a stored number with one of the other type.
-    const release = await dryRun(upgrade);
+    const release = await cachedDryRun(upgrade);
     if (isRefusal(release)) {
       failures.push(release);
       continue;
     }
-    const again = checkLabel(charts.next, release) ?? (await dryRun(upgrade));
+    const again = checkLabel(charts.next, release) ?? (isTrial ? release : await dryRun(upgrade));
     if (isRefusal(again)) return again;
     return upgradeFingerprintOf(again, key) === upgradeFingerprintOf(release, key)
       ? { release, stored, renewsChecksums: hasOtherChecksums(base, same) }

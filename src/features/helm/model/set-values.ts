@@ -113,7 +113,7 @@ export function hideUnchecked(text: string): string {
   return shown.join(",");
 }
 
-interface Merged {
+export interface Merged {
   readonly assignments: readonly Assignment[];
   readonly applied: readonly Setting[];
   /** A later one replaces these. */

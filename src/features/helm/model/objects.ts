@@ -8,7 +8,6 @@ import type { PreviewedChange } from "../../../core/records/object-change.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { mergedValues } from "../../../kubernetes/helm-values.ts";
 import { withoutAddedItems } from "../../../kubernetes/three-way-merge.ts";
-import { locate } from "../../cluster/manifests/apply-object.ts";
 import type { FoundRelease } from "./release.ts";
 
 export interface TouchedObject {
@@ -38,8 +37,10 @@ export async function touchedBy(found: FoundRelease, sides: Sides): Promise<read
 }
 
 export async function refOf({ cluster, newest }: FoundRelease, content: KubeObject): Promise<ObjectRef | Refusal> {
-  const place = await locate(cluster, { index: 1, line: 1, content }, newest.namespace);
-  return isRefusal(place) ? place : { ...place, uid: "" };
+  const kind = await cluster.kindOfManifest(textAt(content, "apiVersion"), textAt(content, "kind"));
+  if (isRefusal(kind)) return kind;
+  const namespace = kind.namespaced ? textAt(content, "metadata", "namespace") || newest.namespace : null;
+  return { cluster: cluster.info.name, kind, namespace, name: textAt(content, "metadata", "name"), uid: "" };
 }
 
 async function touched(

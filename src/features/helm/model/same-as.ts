@@ -1,7 +1,8 @@
 // Maps a Helm change to the equivalent verbs, such as `scale`, so that Helm can't bypass their policy rules.
 
 import { placesOfChange } from "../../../changes/object-places.ts";
-import { type Json, listAt, numberAt, textAt } from "../../../core/json/json.ts";
+import { at, type Json, numberAt, textAt } from "../../../core/json/json.ts";
+import { listContainers } from "../../../core/kube/containers.ts";
 import { exactName } from "../../../core/kube/kube.ts";
 import type { Place } from "../../../core/policy/policy.ts";
 import type { ReleaseChange, SameAs } from "../../../core/records/helm.ts";
@@ -54,7 +55,7 @@ function argsFor(verb: string, { object, before, after }: PreviewedChange): Same
 
 /** As they are typed after `set image`. */
 function imageArgs(workload: Json): readonly string[] {
-  return ["initContainers", "containers"]
-    .flatMap((list) => listAt(workload, "spec", "template", "spec", list))
-    .map((one) => `${textAt(one, "name")}=${textAt(one, "image")}`);
+  return listContainers(at(workload, "spec", "template", "spec"), "init-first").map(
+    (one) => `${textAt(one, "name")}=${textAt(one, "image")}`,
+  );
 }

@@ -1,0 +1,78 @@
+// Rewrites a verb's draft for the upgrade that takes the place of its call. The rules of both verbs then hold.
+
+import { riskFactsOf } from "../../approvals/risks/risks.ts";
+import { impliedByPlan } from "../../changes/implied-verbs.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import type { StepQuestion } from "../../core/policy/policy.ts";
+import type { RiskFact } from "../../core/policy/risk.ts";
+import type { DryRunDraft } from "../../core/ports/owner.ts";
+import { ownerRisks } from "../../core/records/git.ts";
+import type { ReleaseChange } from "../../core/records/helm.ts";
+import type { Draft, Undo } from "../../core/records/plan.ts";
+import { aboutPlan, whereOf, withoutDocuments } from "../../dispatch/plan/question.ts";
+import { differenceLines, type ManualChange, manualChanges } from "./differences.ts";
+import { type HelmEdit, hasViaFlag, type OwningRelease, type Planner, withVia } from "./edit.ts";
+
+interface Parts {
+  readonly found: OwningRelease;
+  /** The verb's own draft, from the release's values to the new ones. */
+  readonly own: DryRunDraft;
+  readonly upgrade: Draft;
+  readonly change: ReleaseChange;
+}
+
+export function upgradeDraft(planner: Planner, edit: HelmEdit, { found, own, upgrade, change }: Parts): DryRunDraft {
+  const all = [...riskFactsOf(own.changes), ...own.draft.risks];
+  const lasting = all.filter(({ kind }) => !ownerRisks.includes(kind));
+  const ofUpgrade = riskFactsOf([change]);
+  const isTold = (risk: RiskFact): boolean =>
+    ofUpgrade.some(
+      ({ kind, object, isKnown }) => kind === risk.kind && object === risk.object && isKnown === risk.isKnown,
+    );
+  const manual = manualChanges(found, edit, change);
+  const lines = [
+    ...(own.draft.highlights ?? []),
+    `${upgrade.title}.`,
+    ...differenceLines(found, edit),
+    ...manualLine(manual),
+    ...(upgrade.highlights ?? []),
+  ];
+  const draft: Draft = {
+    ...upgrade,
+    changes: [change],
+    ...(own.draft.edits && { edits: own.draft.edits }),
+    title: `${own.draft.title}, by helm upgrade`,
+    highlights: [...new Set(lines)],
+    risks: [...lasting.filter((risk) => !isTold(risk)), ...upgrade.risks],
+    undo: hasViaFlag(edit) ? inverseEdit(own.draft.undo) : upgrade.undo,
+    alsoDecidedAs: [own.draft.alsoDecidedAs ?? [], upgrade.alsoDecidedAs ?? []].flat(),
+    // Released policies hold a promotion through Helm to their rules on `helm-owns`.
+    typedAs: typedQuestion(planner, edit, { ...own, risks: hasViaFlag(edit) ? lasting : all }),
+  };
+  return { draft, changes: [change] };
+}
+
+/** What the policy would be asked about the typed verb, if the cluster had the release's values. */
+function typedQuestion(
+  { deps }: Planner,
+  { action, invocation }: HelmEdit,
+  own: DryRunDraft & Pick<Draft, "risks">,
+): StepQuestion {
+  if (invocation === undefined) throw new Error(`${action.name} was planned through Helm without its command`);
+  const where = whereOf(deps);
+  const command = own.draft.decidedAs ?? { verb: action.name, args: withoutDocuments({ action, invocation }) };
+  const implied = impliedByPlan(own, { ...command, intent: action.intent }, where.environmentOf);
+  return { ...command, ...aboutPlan(own, where), step: command.verb, verbKind: "change", implied };
+}
+
+function inverseEdit(undo: Undo): Undo {
+  if (undo.kind === "none") return undo;
+  return { ...undo, invocation: withVia(undo.invocation, "helm"), says: `${undo.says}, by helm upgrade` };
+}
+
+function manualLine(manual: readonly ManualChange[]): readonly string[] {
+  if (manual.length === 0) return [];
+  const names = manual.slice(0, 5).map(({ object }) => fullName(object));
+  const more = manual.length > names.length ? ` and ${manual.length - names.length} more` : "";
+  return [`The upgrade also takes back what was changed outside Helm in ${names.join(", ")}${more}.`];
+}

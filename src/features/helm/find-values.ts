@@ -1,0 +1,82 @@
+// Finds the values of a release that make a verb's edits, with the search and the proof that Git uses.
+
+import { at, isJsonObject, type Json, type JsonObject, listAt } from "../../core/json/json.ts";
+import type { KubeObject } from "../../core/kube/kube.ts";
+import type { RenderedRelease } from "../../core/ports/helm.ts";
+import type { Assignment, ValuePath } from "../../core/records/helm.ts";
+import { promotionVerb } from "../../core/records/promotion.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { applyEdits, valueAt } from "../../kubernetes/edits.ts";
+import { formatValuePath } from "../../kubernetes/helm-values.ts";
+import type { Assignment as Found } from "../../kubernetes/locate/assignments.ts";
+import { locateValues } from "../../kubernetes/locate/release.ts";
+import { type HelmEdit, isManifestOf, type OwningRelease } from "./edit.ts";
+import { formatValue } from "./model/set-syntax.ts";
+import type { Setting } from "./model/set-values.ts";
+
+export type Trial = (assignments: readonly Assignment[]) => Promise<RenderedRelease | Refusal>;
+
+/** Hooks may follow the values: each is on the card, and the policy decides it. */
+export async function findValues(
+  found: OwningRelease,
+  edit: HelmEdit,
+  trial: Trial,
+): Promise<readonly Assignment[] | Refusal> {
+  // The stored manifest may have another revision number, or another checksum of a random password.
+  const unchanged = await trial([]);
+  if (isRefusal(unchanged)) return unchanged;
+  const { values, defaults } = found.current;
+  const { kind, namespace, name } = edit.live.ref;
+  const search = (seen: (objects: readonly KubeObject[]) => readonly KubeObject[]) =>
+    locateValues({
+      workload: { group: kind.group, kind: kind.kind, namespace: namespace ?? "", name },
+      fields: edit.edits.fields.map(({ path, after }) => ({ path, value: after })),
+      values,
+      defaults,
+      templates: unchanged.templates(),
+      objects: unchanged.objects,
+      async render(changes) {
+        const rendered = await trial(asAssignments(values, changes));
+        return isRefusal(rendered) ? rendered : seen(rendered.objects);
+      },
+    });
+  const exact = await search((objects) => objects);
+  // A promotion is about a release of the app, so whatever shares the image's value follows it.
+  const mayChangeMore = isRefusal(exact) && edit.action.name === promotionVerb;
+  const located = mayChangeMore ? await search((objects) => onlyEditedFields(edit, unchanged.objects, objects)) : exact;
+  if (!isRefusal(located)) return asAssignments(values, located.changes);
+  const hint = `Name the values yourself: \`/ops helm upgrade ${found.words} --set KEY=VALUE\``;
+  return located.code === "unsupported-strategy" ? { ...located, hint } : located;
+}
+
+function onlyEditedFields(
+  { edits, release }: HelmEdit,
+  before: readonly KubeObject[],
+  after: readonly KubeObject[],
+): readonly KubeObject[] {
+  const isEdited = (one: KubeObject): boolean => isManifestOf(one, edits.object, release.namespace);
+  const rendered = edits.fields.map(({ path }) => ({ path, after: valueAt(after.find(isEdited), path) }));
+  return before.map((one) => (isEdited(one) ? applyEdits(one, rendered) : one));
+}
+
+/** One for each scalar, so that each is checked for credentials, keeps its type and is seen by the rules on `set`. */
+function asAssignments(values: JsonObject, changes: readonly Found[]): readonly Assignment[] {
+  const leaves = (path: ValuePath, value: Json): readonly Assignment[] => {
+    if (typeof value !== "object" || value === null) return [{ path, value, isInteger: Number.isSafeInteger(value) }];
+    const items = isJsonObject(value) ? Object.entries(value) : [...listAt(value).entries()];
+    const needsEmptying = items.length === 0 || at(values, ...path) !== undefined;
+    const emptied = { path, value: isJsonObject(value) ? {} : [], isInteger: false };
+    return [...(needsEmptying ? [emptied] : []), ...items.flatMap(([step, item]) => leaves([...path, step], item))];
+  };
+  return changes.flatMap(({ path, value }): readonly Assignment[] =>
+    value === undefined ? [{ path, value: null, isInteger: false, isRemoval: true }] : leaves(path, value),
+  );
+}
+
+/** As it would be typed after `helm upgrade`. */
+export function asSetting(assignment: Assignment): Setting {
+  const { path, value } = assignment;
+  const text = typeof value === "object" && value !== null ? "{}" : formatValue(String(value));
+  const flag = typeof value === "string" ? "--set-string" : "--set";
+  return { flag, path, text: `${formatValuePath(path)}=${text}`, assignments: [assignment] };
+}

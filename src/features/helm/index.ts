@@ -1,0 +1,22 @@
+// Makes a verb's edits by an upgrade of the Helm release that owns the object.
+
+import { isRefusal } from "../../core/refusal.ts";
+import type { Feature } from "../../dispatch/feature.ts";
+import { helmReleaseOf } from "../../kubernetes/gitops/claimed-owners.ts";
+import { readLive } from "../../kubernetes/live/live.ts";
+
+export const helmFeature: Feature = {
+  name: "helm",
+  ports: (planner) => (_, verb) => ({
+    async helmOwner(input) {
+      const live = await readLive(input.clusters, input.edits.object);
+      if (isRefusal(live)) return live;
+      const release = helmReleaseOf(live.object);
+      if (release === null) return null;
+      const action = planner.deps.verbs.get(verb.name);
+      if (action === undefined) throw new Error(`${verb.name} returns edits, and is no verb`);
+      // The planner is loaded only for an object that names a release.
+      return (await import("./route.ts")).routeViaHelm(planner, { ...input, action, live, release });
+    },
+  }),
+};

@@ -1,0 +1,71 @@
+// Plans the undo of an upgrade ahead, against the release and the cluster as the upgrade will leave them.
+
+import { isDeepStrictEqual } from "node:util";
+import { asShown } from "../../changes/release.ts";
+import { mapAt } from "../../core/json/json.ts";
+import { fullName } from "../../core/kube/kube.ts";
+import type { Cluster } from "../../core/ports/clusters.ts";
+import type { ReleaseContent } from "../../core/ports/helm.ts";
+import { invertEdits } from "../../core/records/edit.ts";
+import type { ReleaseChange } from "../../core/records/helm.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import { noExactUndo } from "../../core/verbs/undo-if-worse.ts";
+import { valueAt } from "../../kubernetes/edits.ts";
+import { mergedValues } from "../../kubernetes/helm-values.ts";
+import { manualChanges } from "./differences.ts";
+import { type HelmEdit, isManifestOf, type OwningRelease } from "./edit.ts";
+import { planValues, trialOn, type Values } from "./plan-values.ts";
+
+/** It is never run: the undo is planned again when it is due, and compared with this. */
+export async function planInverse(
+  found: OwningRelease,
+  edit: HelmEdit,
+  { change, repositories }: Pick<Values, "repositories"> & { readonly change: ReleaseChange },
+): Promise<ReleaseChange | Refusal> {
+  if (manualChanges(found, edit, change).length > 0)
+    return noExactUndo("The upgrade also takes back changes that were made outside Helm.");
+  const trial = trialOn(found, repositories);
+  const { assignments = [] } = change;
+  const unchanged = await trial([]);
+  if (isRefusal(unchanged)) return unchanged;
+  if (!isDeepStrictEqual(manifestsIn(unchanged), manifestsIn(found.current)))
+    return noExactUndo("Each upgrade of this release changes something by itself, such as a revision number.");
+  const current = await trial(assignments);
+  if (isRefusal(current)) return current;
+  const after: OwningRelease = {
+    ...found,
+    current,
+    declared: current.objects.find((one) => isManifestOf(one, edit.live.ref, change.namespace)) ?? {},
+    cluster: clusterAfter(found.cluster, change),
+    helm: {
+      ...found.helm,
+      render: (head, wanted) =>
+        found.helm.render(head, { ...wanted, assignments: [...assignments, ...wanted.assignments], isTrial: true }),
+    },
+  };
+  const fields = invertEdits(edit.edits.fields.map((one) => ({ ...one, before: valueAt(found.declared, one.path) })));
+  const back = { ...edit, edits: { ...edit.edits, fields } };
+  const planned = await planValues(after, back, { repositories, approved: [] });
+  if (isRefusal(planned)) return noExactUndo(`Its undo would be refused: ${planned.message}`);
+  const [inverse] = planned.changes;
+  const commands = [planned.decidedAs ?? [], planned.alsoDecidedAs ?? []].flat();
+  const sameAs = [...commands.map((command) => ({ ...command, places: inverse.places })), ...inverse.sameAs];
+  return asShown({ ...inverse, sameAs });
+}
+
+const manifestsIn = ({ objects, hooks }: ReleaseContent) => [
+  objects,
+  hooks.filter(({ events }) => events.some((event) => event.endsWith("-upgrade"))).map(({ object }) => object),
+];
+
+function clusterAfter(cluster: Cluster, { objects }: ReleaseChange): Cluster {
+  return {
+    ...cluster,
+    async read(ref) {
+      const live = await cluster.read(ref);
+      const after = objects.find(({ object }) => fullName(object) === fullName(ref))?.after;
+      if (!after || live === null || isRefusal(live)) return live;
+      return { ...after, metadata: mergedValues(mapAt(live, "metadata"), mapAt(after, "metadata")) };
+    },
+  };
+}

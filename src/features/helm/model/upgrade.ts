@@ -1,0 +1,92 @@
+// Plans an upgrade of a release, for `helm upgrade` and for another verb's edits.
+
+import type { ChartRepository } from "../../../core/ports/chart-repositories.ts";
+import { chartRepositoriesFor } from "../../../core/ports/chart-system.ts";
+import type { Systems } from "../../../core/ports/systems.ts";
+import { helmUpgradeVerb, releaseIn } from "../../../core/records/helm.ts";
+import type { Change, Draft, Invocation } from "../../../core/records/plan.ts";
+import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
+import { assignedValues } from "../../../kubernetes/helm-values.ts";
+import { chartHighlights, chartRisks } from "./chart-version.ts";
+import { type ChangeableRelease, checkDeployed, planRelease } from "./plan.ts";
+import { checkNoCredential, type Merged, type Setting } from "./set-values.ts";
+
+export interface Upgrade extends Merged {
+  /** The overridden ones too. */
+  readonly settings: readonly Setting[];
+  /** Those of `helm upgrade` that name the release, and `version`. */
+  readonly args: Invocation["args"];
+  readonly repositories: readonly ChartRepository[];
+  readonly approved: readonly Change[];
+  /** It is a later step of a run, which may have something to change by then. */
+  readonly mayChangeNothing?: boolean;
+}
+
+/** A request for the stored chart keeps it, even if a repository was configured meanwhile. */
+export function repositoriesFor(
+  systems: Systems,
+  { cluster, newest }: ChangeableRelease,
+  approved: readonly Change[],
+): readonly ChartRepository[] {
+  const asked = releaseIn(approved);
+  const keepsStored = asked !== undefined && asked.chart === undefined && asked.from.uid === newest.uid;
+  return keepsStored ? [] : chartRepositoriesFor(systems, cluster.info.name);
+}
+
+export async function planUpgrade(found: ChangeableRelease, upgrade: Upgrade): Promise<Draft | Refusal> {
+  const { helm, newest, current, words } = found;
+  const { settings, assignments, repositories } = upgrade;
+  const asked = releaseIn(upgrade.approved);
+  const next =
+    checkDeployed(found) ??
+    checkNoCredential(current.values, settings) ??
+    (await helm.render(newest, { assignments, version: upgrade.args.version, repositories, approved: asked?.chart }));
+  if (isRefusal(next)) return next;
+  const isSame = next.version === current.version && next.upgradeFingerprint === current.upgradeFingerprint;
+  if (isSame && !upgrade.mayChangeNothing)
+    return refuse(
+      "already-so",
+      `${found.title} has ${settings.length === 0 ? "this version" : "these values"} already.`,
+      `Its values: \`/ops helm values ${words}\``,
+    );
+  const to = next.version === current.version ? "" : ` to chart ${next.chart}`;
+  const typed = settings.length === 0 ? "" : ` with ${upgrade.applied.map(formatSetting).join(",")}`;
+  const planned = await planRelease(found, {
+    action: "upgrade",
+    base: newest.revision,
+    set: assignedValues({}, assignments),
+    assignments,
+    numberTypes: { stored: next.storedIntegers },
+    ...(next.pin === undefined ? {} : { chart: next.pin }),
+    // Requests of earlier versions of the bot were approved with all hooks.
+    next: asked?.fingerprint === next.fingerprint ? next : { ...next, fingerprint: next.upgradeFingerprint },
+    title: `Upgrade ${found.title}${to}${typed}`,
+  });
+  if (isRefusal(planned)) return planned;
+  const overridden = upgrade.overridden.map(({ flag, text }) => `${flag} ${text} is overridden by another value.`);
+  return {
+    ...planned,
+    ...policyCommands(planned, upgrade),
+    risks: [...chartRisks(current, next), ...planned.risks],
+    highlights: [...overridden, ...chartHighlights(next)],
+  };
+}
+
+/** A rule on the argument `set` holds for --set-string too, and one that allows some values allows no other chart with them. */
+export function policyCommands(
+  { alsoDecidedAs = [] }: Draft,
+  { settings, args }: Pick<Upgrade, "settings" | "args">,
+): Pick<Draft, "decidedAs" | "alsoDecidedAs"> {
+  if (settings.length === 0) return {};
+  const verb = helmUpgradeVerb;
+  const strings = settings.filter(({ flag }) => flag === "--set-string");
+  const texts = strings.length === 0 ? {} : { setString: formatTyped(strings) };
+  return {
+    decidedAs: { verb, args: { ...args, set: formatTyped(settings), ...texts } },
+    ...(args.version === undefined ? {} : { alsoDecidedAs: [...[alsoDecidedAs].flat(), { verb, args }] }),
+  };
+}
+
+const formatTyped = (all: readonly Setting[]): string => all.map(({ text }) => text).join(",");
+
+const formatSetting = ({ flag, text }: Setting): string => (flag === "--set" ? text : `${text} (as text)`);

@@ -1,0 +1,56 @@
+// Plans a verb's edits from the values that a Helm release has, by an upgrade of that release.
+
+import type { ChartRepository } from "../../core/ports/chart-repositories.ts";
+import type { DryRunDraft } from "../../core/ports/owner.ts";
+import { undoIfWorseParam } from "../../core/records/auto-undo.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { throughRollouts } from "../../dispatch/plan/through-rollouts.ts";
+import { differenceLines } from "./differences.ts";
+import { upgradeDraft } from "./draft.ts";
+import { type HelmEdit, type OwningRelease, type Planner, upgradePorts } from "./edit.ts";
+import { planInverse } from "./inverse.ts";
+import { checkDeployed } from "./model/plan.ts";
+import { repositoriesFor } from "./model/upgrade.ts";
+import { isInRelease, planValues } from "./plan-values.ts";
+
+export async function planEdits(
+  planner: Planner,
+  edit: HelmEdit,
+  found: OwningRelease,
+): Promise<DryRunDraft | Refusal> {
+  const { approved = [], isAhead } = edit.commandContext;
+  const own = checkDeployed(found) ?? (await edit.decideFrom({ object: found.declared, isAhead: false }));
+  if (isRefusal(own)) return own;
+  // A step that has nothing to change today is an upgrade on the day that it has.
+  if (isInRelease(found, edit) && !isAhead) return onlyClusterDiffers(found, edit);
+  const { systems, clusters } = upgradePorts(planner, edit);
+  const repositories = repositoriesFor(systems, found, approved).map(fetchingOnce);
+  const planned = await planValues(found, edit, { repositories, approved });
+  if (isRefusal(planned)) return planned;
+  const [change] = planned.changes;
+  const upgrade = await throughRollouts(clusters, planned, [change]);
+  if (isRefusal(upgrade)) return upgrade;
+  const hasUndo = edit.invocation?.args[undoIfWorseParam] !== undefined;
+  const inverse = hasUndo ? await planInverse(found, edit, { change, repositories }) : null;
+  if (isRefusal(inverse)) return inverse;
+  return upgradeDraft(planner, edit, { found, own, upgrade, change: { ...change, ...(inverse && { inverse }) } });
+}
+
+/** Not `already-so`: a run would take its step as done, and the cluster has something else. */
+function onlyClusterDiffers(found: OwningRelease, edit: HelmEdit): Refusal {
+  const message = [`${found.title} has this already, so no value of it changes.`, ...differenceLines(found, edit)];
+  return refuse("unsupported-strategy", message.join(" "), `Its revisions: \`/ops helm history ${found.words}\``);
+}
+
+/** Each trial would download the running version of the chart again. */
+function fetchingOnce(repository: ChartRepository): ChartRepository {
+  let archive: ReturnType<ChartRepository["fetch"]> | undefined;
+  return {
+    name: repository.name,
+    offers: (name) => repository.offers(name),
+    fetch(chart, manifests) {
+      archive ??= repository.fetch(chart, manifests);
+      return archive;
+    },
+  };
+}

@@ -1,0 +1,66 @@
+// Plans the upgrade of a release's present chart with the values that make some edits.
+
+import { fullName } from "../../core/kube/kube.ts";
+import type { ChartRepository } from "../../core/ports/chart-repositories.ts";
+import { helmUpgradeVerb, type ReleaseChange, releaseIn } from "../../core/records/helm.ts";
+import type { Change, Draft } from "../../core/records/plan.ts";
+import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { isApplied } from "../../kubernetes/edits.ts";
+import { changedImages, isSameImage } from "../../kubernetes/images.ts";
+import type { HelmEdit, OwningRelease } from "./edit.ts";
+import { asSetting, findValues, type Trial } from "./find-values.ts";
+import { planUpgrade } from "./model/upgrade.ts";
+
+export interface Values {
+  readonly repositories: readonly ChartRepository[];
+  readonly approved: readonly Change[];
+}
+
+export interface PlannedUpgrade extends Draft {
+  readonly changes: readonly [ReleaseChange];
+}
+
+export const isInRelease = ({ declared }: OwningRelease, { edits }: HelmEdit): boolean =>
+  edits.fields.every((field) => isApplied(declared, field));
+
+export const trialOn =
+  ({ helm, newest }: OwningRelease, repositories: readonly ChartRepository[]): Trial =>
+  (assignments) =>
+    helm.render(newest, { assignments, version: undefined, repositories, approved: undefined, isTrial: true });
+
+export async function planValues(found: OwningRelease, edit: HelmEdit, how: Values): Promise<PlannedUpgrade | Refusal> {
+  const asked = releaseIn(how.approved);
+  // The digest covers the render of the approved values, so they need no second search.
+  const kept = asked?.from.uid === found.newest.uid ? asked.assignments : undefined;
+  const mayChangeNothing = isInRelease(found, edit);
+  const assignments = mayChangeNothing
+    ? []
+    : (kept ?? (await findValues(found, edit, trialOn(found, how.repositories))));
+  if (isRefusal(assignments)) return assignments;
+  const settings = assignments.map(asSetting);
+  const args = { release: found.newest.name, namespace: found.newest.namespace, cluster: edit.live.ref.cluster };
+  const values = { settings, applied: settings, overridden: [], assignments };
+  const planned = await planUpgrade(found, { ...how, ...values, args, mayChangeNothing });
+  if (isRefusal(planned)) return planned;
+  const change = releaseIn(planned.changes);
+  if (change === undefined) throw new Error("an upgrade was planned without its release");
+  return (
+    checkImages(found, edit, change) ?? { decidedAs: { verb: helmUpgradeVerb, args }, ...planned, changes: [change] }
+  );
+}
+
+/** An upgrade takes back every change by hand. That of an image is a hot fix, and nobody expects to lose it. */
+function checkImages(found: OwningRelease, { edits }: HelmEdit, { objects }: ReleaseChange): Refusal | null {
+  const isAskedFor = (image: string): boolean =>
+    edits.fields.some(({ after }) => typeof after === "string" && isSameImage(after, image));
+  for (const change of objects) {
+    const other = [...changedImages(change).values()].find((image) => !isAskedFor(image));
+    if (other === undefined) continue;
+    return refuse(
+      "unsupported-strategy",
+      `The upgrade of ${found.title} would also give ${fullName(change.object)} the image ${other}.`,
+      `If it runs a hot fix, put that into the release first, by \`/ops set image TARGET CONTAINER=IMAGE --via helm\`. Or name the values yourself: \`/ops helm upgrade ${found.words} --set KEY=VALUE\``,
+    );
+  }
+  return null;
+}

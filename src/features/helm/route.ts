@@ -1,0 +1,67 @@
+// Decides whether the edits of an object that Helm owns patch the cluster or upgrade the release.
+
+import { fullName } from "../../core/kube/kube.ts";
+import type { DryRunDraft } from "../../core/ports/owner.ts";
+import { replicasPath, startsWith } from "../../core/records/edit.ts";
+import { releaseIn } from "../../core/records/helm.ts";
+import { promotionVerb } from "../../core/records/promotion.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { Via } from "../../core/verbs/via.ts";
+import { valueAt } from "../../kubernetes/edits.ts";
+import { noNeighbours } from "../../kubernetes/live/neighbours.ts";
+import { ownershipFacts } from "../../kubernetes/ownership.ts";
+import { directWithOffer } from "./direct.ts";
+import {
+  findOwningRelease,
+  type HelmEdit,
+  hasViaFlag,
+  type OwningRelease,
+  otherWay,
+  type Planner,
+  typedWay,
+} from "./edit.ts";
+import { planEdits } from "./plan-edits.ts";
+
+export async function routeViaHelm(planner: Planner, edit: HelmEdit): Promise<DryRunDraft | Refusal | null> {
+  const { object, ref } = edit.live;
+  // An app would revert the upgrade, as it would the patch.
+  if (ownershipFacts(object, fullName(ref), noNeighbours).some(({ kind }) => kind === "gitops-owns")) return null;
+  const chosen = chosenWay(edit);
+  const usual = defaultWay(planner, edit);
+  if ((chosen ?? usual) === "cluster") return hasViaFlag(edit) ? directWithOffer(planner, edit, usual) : null;
+  const found = await findOwningRelease(planner, edit);
+  if (isRefusal(found)) return isRefusal(edit.direct) && chosen === undefined ? null : withWayOut(found, edit);
+  if (chosen === undefined && leavesReplicasOpen(found, edit)) return null;
+  const planned = await planEdits(planner, edit, found);
+  if (!isRefusal(planned)) return planned;
+  // Agents read the code, and a promotion has its own.
+  const isUnpromotable = edit.action.name === promotionVerb && planned.code === "unsupported-strategy";
+  return isUnpromotable ? { ...planned, code: "not-promotable" } : withWayOut(planned, edit);
+}
+
+/** A request keeps the way that was approved. */
+function chosenWay(edit: HelmEdit): Via | undefined {
+  const { approved, owner } = edit.commandContext;
+  if (approved !== undefined) return releaseIn(approved) === undefined ? "cluster" : "helm";
+  return owner === "helm" ? owner : typedWay(edit);
+}
+
+/** A runbook or a schedule was approved by its text, so the setting does not change what its steps do. */
+function defaultWay({ deps }: Planner, edit: HelmEdit): Via {
+  const { defaultVia } = edit.action;
+  if (!hasViaFlag(edit)) return defaultVia ?? "cluster";
+  const isSwitchedOn = deps.inForce().helm.upgradeByDefault && edit.commandContext.isStep !== true;
+  return isSwitchedOn ? "helm" : (defaultVia ?? "helm");
+}
+
+/** No upgrade takes back the replicas of a chart that does not set them. */
+const leavesReplicasOpen = ({ declared }: OwningRelease, { edits }: HelmEdit): boolean =>
+  edits.fields.every(({ path }) => startsWith(path, replicasPath) && valueAt(declared, path) === undefined);
+
+/** The bot never falls back to the patch by itself: whoever asked for the lasting way must know that this is none. */
+function withWayOut(refusal: Refusal, edit: HelmEdit): Refusal {
+  const direct = isRefusal(edit.direct) ? null : otherWay(edit, "cluster");
+  if (direct === null) return refusal;
+  const hint = `${refusal.hint} To change only the cluster: \`/ops ${direct.command}\``.trim();
+  return { ...refusal, hint, choices: [...(refusal.choices ?? []), direct] };
+}
