@@ -134,6 +134,12 @@ test("edits of what Helm owns", async (t) => {
     },
   );
 
+  await t.test("an upgrade that takes back a manual scale says so, and has no automatic undo", async () => {
+    const command = `${setImage("floor", "v2")} --via helm --dry-run`;
+    assert.match(await ask(command), /also takes back what was changed outside Helm in \S+\/floor/);
+    assert.match(await ask(`${command} --undo-if-worse`), /can't undo this by itself.*made outside Helm/s);
+  });
+
   await t.test("a rule on helm upgrade holds, and the patch stays possible", async () => {
     assert.match(await ask("scale pinned 3 --via helm"), /Not by Helm/);
     assert.match(await ask("scale pinned 3 --dry-run"), /from 2 to 3 replicas/);

@@ -73,7 +73,7 @@ export async function planUpgrade(found: ChangeableRelease, upgrade: Upgrade): P
 }
 
 /** A rule on the argument `set` holds for --set-string too, and one that allows some values allows no other chart with them. */
-export function policyCommands(
+function policyCommands(
   { alsoDecidedAs = [] }: Draft,
   { settings, args }: Pick<Upgrade, "settings" | "args">,
 ): Pick<Draft, "decidedAs" | "alsoDecidedAs"> {
