@@ -28,7 +28,7 @@ export interface FakeChart {
   readonly values?: JsonObject;
 }
 
-export function chartTemplates({ name, namespace, objects }: FakeChart): Readonly<Record<string, string>> {
+function chartTemplates({ name, namespace, objects }: FakeChart): Readonly<Record<string, string>> {
   const owner = { "meta.helm.sh/release-name": name, "meta.helm.sh/release-namespace": namespace };
   const templates = objects.map((object, index) => {
     const metadata = object.metadata as JsonObject;
