@@ -229,6 +229,7 @@ export const slowFiles: readonly string[] = [
   "test/released/cli.test.ts",
   "test/released/config.test.ts",
   "test/released/data.test.ts",
+  "test/released/helm-upgrades.test.ts",
   "test/released/memberships.test.ts",
   "test/released/outside.test.ts",
   "test/released/policy.test.ts",
