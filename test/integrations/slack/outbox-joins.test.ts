@@ -87,6 +87,15 @@ test("routine audit lines wait five seconds, or until a line that is not routine
   assert.deepEqual([await roundIn(0), shown()], [1, ["vote", "2 events: approved"]]);
 });
 
+test("routine audit lines that follow each other are one message, which waits half a minute at most", async (t) => {
+  const { put, roundIn, shown } = await bench(t);
+  for (let count = 0; count < 10; count += 1) {
+    await put(line(`step ${count}`, true));
+    assert.equal(await roundIn(2_999), 0);
+  }
+  assert.deepEqual([await roundIn(10), shown()], [1, ["10 events: step 0"]]);
+});
+
 for (const count of [100, 1_100])
   test(`a line that is not routine does not wait for the hold of ${count} routine ones`, async (t) => {
     const { put, roundIn, shown, slack } = await bench(t);

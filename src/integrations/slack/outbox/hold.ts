@@ -5,7 +5,9 @@ import type { OutboxRow } from "../../../core/records/outbox.ts";
 export const maxGathered = 30;
 /** Any audit line waits this long for related ones. */
 const gatherMs = 500;
+/** Routine lines wait until none has followed for this long, but not for longer than `maxRoutineLinesMs` in all. */
 const routineLinesMs = 5_000;
+const maxRoutineLinesMs = 30_000;
 const routineUpdateMs = 1_000;
 
 export interface Holding {
@@ -20,8 +22,11 @@ export function sendableAt(queue: readonly OutboxRow[], { joins, lastSentAt }: H
   const [first] = queue;
   if (first === undefined) return 0;
   const isHeld = joins && queue.every(({ routine }) => routine === true);
-  if (first.lane === "audit" && queue.length < maxGathered)
-    return first.createdAt + (isHeld ? routineLinesMs : gatherMs);
+  if (first.lane === "audit" && queue.length < maxGathered) {
+    if (!isHeld) return first.createdAt + gatherMs;
+    const last = queue.at(-1) ?? first;
+    return Math.min(last.createdAt + routineLinesMs, first.createdAt + maxRoutineLinesMs);
+  }
   // A first post is never held. A row keeps the age of the form that it replaced, even if that one was sent.
   const sentAt = isHeld && first.living ? lastSentAt(first.key) : null;
   return sentAt === null ? first.createdAt : Math.max(first.createdAt, sentAt) + routineUpdateMs;
