@@ -31,7 +31,12 @@ export const benchmarks: readonly Benchmark[] = [
   },
   {
     name: "start-up",
-    guards: ["start-up.idle-memory.against-released", "start-up.idle-memory.npm-start-against-released"],
+    guards: [
+      "start-up.idle-memory.countersign",
+      "start-up.idle-memory.npm-start",
+      "start-up.idle-memory.against-released",
+      "start-up.idle-memory.npm-start-against-released",
+    ],
     summary: "the shipped program's start and idle memory, against bare Bolt and release 886f920",
     load: async () => (await import("./start-up.ts")).measure,
   },

@@ -87,6 +87,8 @@ async function firstAcks(starts: Starts, rounds: number): Promise<readonly Figur
   return [
     ...names.map((name) => ({ name: `start-up.first-ack.${name}`, value: median(ms[name]), unit: "ms" })),
     { ...ratio("first-ack.against-bolt", ms.countersign, ms.bolt), bound: atMost(2.3) },
+    // The same ratio: 2.3 is the aim, and more than this fails the run.
+    { ...ratio("first-ack.limit-against-bolt", ms.countersign, ms.bolt), bound: atMost(2.6), decides: true },
     ratio("first-ack.uncached-against-bolt", ms.uncached, ms.bolt),
     ratio("first-ack.released-against-bolt", ms.released, ms.bolt),
     { ...ratio("cpu.against-released", cpu.countersign, cpu.released), bound: atMost(1.3), decides: true },

@@ -6,7 +6,7 @@ import { type Refusal, refuse } from "../core/refusal.ts";
 import { localClock } from "../core/time/system-clock.ts";
 import type { PostgresQueueOptions } from "../jobs/bullmq/postgres.ts";
 import { addressIn } from "../store/postgres/address.ts";
-import { type ConnectedDatabase, connectDatabase } from "../store/postgres/open.ts";
+import type { ConnectedDatabase } from "../store/postgres/open.ts";
 import { poolConfig } from "../store/postgres/settings.ts";
 import type { PostgresOptions } from "../store/postgres/single-connection.ts";
 import type { AppContext, Secrets } from "./base.ts";
@@ -51,7 +51,9 @@ export async function connectConfiguredDatabase(
   log: Log,
 ): Promise<ConnectedDatabase | null> {
   const options = databaseOptions(config, secrets.databaseUrl ?? null);
-  return options === null ? null : connectDatabase({ ...options, local: localClock, log });
+  if (options === null) return null;
+  const { connectDatabase } = await import("../store/postgres/open.ts");
+  return connectDatabase({ ...options, local: localClock, log });
 }
 
 /** Slack's signatures, leases and expiries depend on the time, so a larger difference is a fault. */

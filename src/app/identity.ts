@@ -20,7 +20,6 @@ import { makeLinkCache } from "../identity/link-cache.ts";
 import { linkedPeople } from "../identity/people.ts";
 import type { Directory } from "../integrations/slack/directory.ts";
 import type { AppContext, IdentitySecrets, Secrets } from "./base.ts";
-import { openOidcProviders } from "./oidc.ts";
 import type { Workspace } from "./slack.ts";
 import { signInRoutes } from "./web/sign-in.ts";
 
@@ -107,7 +106,8 @@ function faultIds(log: Log): (error: unknown) => string {
 }
 
 async function openProviders(base: AppContext, workspace: Workspace, config: IdentityConfig): Promise<Providers> {
-  const { openProviders: open = openOidcProviders, secrets, clock, log } = base;
+  const { secrets, clock, log } = base;
+  const open = base.openProviders ?? (await import("./oidc.ts")).openOidcProviders;
   const slack = { teamId: workspace.reached.home.teamId, apiUrl: secrets.apiUrl };
   return open({ config, secrets: identitySecrets(config, secrets), slack, clock, log });
 }

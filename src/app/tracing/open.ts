@@ -1,7 +1,7 @@
 // Loads OpenTelemetry's SDK if traces are configured, and exports spans by OTLP over HTTP.
 import type { TracesConfig } from "../../core/config/config.ts";
 import type { Log } from "../../core/ports/log.ts";
-import { makeSpans, type TracedSpans } from "./spans.ts";
+import type { TracedSpans } from "./spans.ts";
 
 export interface OpenTracing extends TracedSpans {
   /** Sends what is gathered, some seconds at most. */
@@ -22,7 +22,7 @@ const exportWithinMs = 5_000;
 
 export async function openTracing(settings: TracingSettings): Promise<OpenTracing> {
   const { endpoint, headers, percent, version, instance, log } = settings;
-  const { sdk, otlp, resources, proxyAgentFor } = await loadSdk();
+  const { sdk, otlp, resources, proxyAgentFor, makeSpans } = await loadSdk();
   const ids = new sdk.RandomIdGenerator();
   let next: { readonly traceId: string; readonly spanId: string } | null = null;
   const agent = proxyAgentFor(endpoint, exportWithinMs);
@@ -70,13 +70,14 @@ export async function openTracing(settings: TracingSettings): Promise<OpenTracin
 }
 
 async function loadSdk() {
-  const [sdk, otlp, resources, { proxyAgentFor }] = await Promise.all([
+  const [sdk, otlp, resources, { proxyAgentFor }, { makeSpans }] = await Promise.all([
     import("@opentelemetry/sdk-trace"),
     import("@opentelemetry/exporter-trace-otlp-http"),
     import("@opentelemetry/resources"),
     import("./proxy-agent.ts"),
+    import("./spans.ts"),
   ]);
-  return { sdk, otlp, resources, proxyAgentFor };
+  return { sdk, otlp, resources, proxyAgentFor, makeSpans };
 }
 
 /** `name=value,name=value`, as OTEL_EXPORTER_OTLP_HEADERS has it. */

@@ -1,7 +1,7 @@
 // Checks that the bot can verify the tokens that the identity provider gives to agents.
 // Only a real sign-in shows audience and subject.
 import { randomBytes } from "node:crypto";
-import { agentProviderClient } from "../../app/resource-server.ts";
+import { agentProviderClient } from "../../app/agent-tokens.ts";
 import { type AgentOAuth, agentScopes, resourceOf } from "../../core/config/agent-oauth.ts";
 import { systemClock } from "../../core/time/system-clock.ts";
 import { introspect } from "../../integrations/oidc/access/introspection.ts";

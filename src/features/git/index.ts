@@ -3,7 +3,7 @@
 import type { Owner } from "../../core/ports/owner.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { checkOwnRight } from "./plan/own-right.ts";
-import { closeLater, closePullRequest } from "./run/close.ts";
+import { closeLater } from "./run/close-later.ts";
 
 export const gitFeature: Feature = {
   name: "git",
@@ -17,5 +17,7 @@ export const gitFeature: Feature = {
   changes: { commit: async (...step) => (await import("./run/commit.ts")).makeCommit(...step) },
   goals: { commit: async (...goal) => (await import("./run/follow.ts")).followCommit(...goal) },
   onRecorded: closeLater,
-  jobs: { "close-pull-request": closePullRequest },
+  jobs: {
+    "close-pull-request": async (handling, job) => (await import("./run/close.ts")).closePullRequest(handling, job),
+  },
 };

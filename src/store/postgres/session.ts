@@ -1,5 +1,5 @@
 // Sets a PostgreSQL session's timeouts after connecting, and detects a pooler in transaction mode.
-import pg, { type ClientBase } from "pg";
+import type { Client, ClientBase } from "pg";
 import type { Address } from "./address.ts";
 
 /** Checked this many times, since other clients of the pooler may take the connection in between. */
@@ -39,7 +39,7 @@ export interface PostgresSettings {
  * `ignore_startup_parameters`), and drops it when told to ignore it: the server would never hear of these deadlines.
  */
 export async function beginSession(
-  client: Pick<ClientBase, "query">,
+  client: Pick<ClientBase, "query"> & Partial<Pick<Client, "connection">>,
   { connectWithinMs, answerWithinMs, lockWithinMs, idleWithinMs }: Omit<PostgresSettings, "address" | "connections">,
 ): Promise<void> {
   const deadlines = {
@@ -53,7 +53,7 @@ export async function beginSession(
     await client.query(deadlines);
   } catch (error) {
     // A pooler without free server connections reads nothing, not even a close.
-    if (client instanceof pg.Client) client.connection.stream.destroy();
+    client.connection?.stream.destroy();
     if (!(error instanceof Error) || error.message !== "Query read timeout") throw error;
     throw new Error(
       `it gave no connection within ${connectWithinMs} ms; if a pooler is in between, its pool is full (default_pool_size)`,

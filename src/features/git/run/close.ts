@@ -2,13 +2,10 @@
 
 import { message, person } from "../../../core/messages/message.ts";
 import type { Job, Tx } from "../../../core/ports/store.ts";
-import { commitIn } from "../../../core/records/git.ts";
-import { isApprovedWithRun, isOver, type Request } from "../../../core/records/request.ts";
+import { isApprovedWithRun, type Request } from "../../../core/records/request.ts";
 import { isRefusal } from "../../../core/refusal.ts";
 import { hourMs, minuteMs } from "../../../core/time/duration.ts";
-import type { Deps } from "../../../dispatch/deps.ts";
 import type { CommandDeps } from "../../../dispatch/handling.ts";
-import { lockKeys } from "../../../dispatch/plan/lock-keys.ts";
 import { cardKey } from "../../../dispatch/request/card-key.ts";
 import { cleanUp } from "./clean-up.ts";
 import { freeBranch } from "./merge.ts";
@@ -19,16 +16,6 @@ import { branchOf, progressOf, type Run, runOf, storedRequest, subjectOf } from 
 const pollMs = 1_000;
 /** After this long, the requester is told that the pull request is still open. */
 const expectedWithinMs = 2 * minuteMs;
-
-/** In the transaction that ends a request, after its locks were freed. A merge that may still land keeps the branch locked. */
-export async function closeLater({ clock }: Deps, tx: Tx, request: Request): Promise<void> {
-  const change = commitIn(request.plan.changes);
-  const { parent, pullRequest, sentAt, ...progress } = progressOf(request);
-  if (!isOver(request) || change?.delivery !== "pullRequest" || parent === undefined || progress.cleanUp) return;
-  const { id } = request;
-  if (pullRequest !== undefined && typeof sentAt === "number") await tx.locks.take(lockKeys(request.plan), id);
-  await tx.jobs.put({ id: `close-pull-request:${id}`, kind: "close-pull-request", request: id, dueAt: clock.now() });
-}
 
 /** It comes again until the host shows the pull request as closed or merged, and the branch is gone. */
 export async function closePullRequest(

@@ -11,7 +11,6 @@ import { readText, rootOf } from "./files.ts";
 import { type Host, isBranchName, isObjectId } from "./host.ts";
 import type { HostedSettings, HostSettings } from "./settings.ts";
 import { treeCache } from "./tree-cache.ts";
-import { writeTree } from "./write-tree.ts";
 import { answered, closePullRequest, commit, deleteBranch, merge, openPullRequest, withBlock } from "./writes.ts";
 
 type Repository = Omit<GitRepository, "system" | "identity" | "clusters">;
@@ -62,7 +61,10 @@ function repositoryOf(settings: HostedSettings, within: (deadlineMs?: number) =>
         return id === null ? null : { branch, commit: id };
       }),
     withTree: (id, use) =>
-      caught(() => treeCache().use(`${urls[0]} ${rootOf(id).id}`, (folder) => writeTree(host, id, folder), use)),
+      caught(async () => {
+        const { writeTree } = await import("./write-tree.ts");
+        return treeCache().use(`${urls[0]} ${rootOf(id).id}`, (folder) => writeTree(host, id, folder), use);
+      }),
     readFile: (id, path) => caught(() => readText(host, id, path)),
     commitsBetween: (from, to) => caught(() => host.commitsBetween(rootOf(from).id, rootOf(to).id)),
     commit: (wanted, deadlineMs) => answered(() => commit(within(deadlineMs), settings, wanted)),

@@ -1,0 +1,57 @@
+// Checks agents' access tokens with the company's identity provider.
+import { type AgentOAuth, resourceOf } from "../core/config/agent-oauth.ts";
+import type { IdentityConfig } from "../core/config/config.ts";
+import type { AccessTokens } from "../core/ports/agents.ts";
+import type { Clock } from "../core/ports/clock.ts";
+import { type ProviderClient, providerClientOf } from "../integrations/oidc/access/provider-client.ts";
+import { openAccessTokens } from "../integrations/oidc/access/tokens.ts";
+import { settingsOf } from "../integrations/oidc/settings.ts";
+import type { AppContext } from "./base.ts";
+import { identitySecrets } from "./identity.ts";
+
+export type TokenMeans = Pick<AppContext, "clock" | "log"> & {
+  readonly secrets: Parameters<typeof identitySecrets>[1];
+};
+
+/** Anybody can send tokens, so the warning is rate-limited. */
+const warnEveryMs = 60_000;
+
+export function openAgentTokens(
+  { secrets, clock, log }: TokenMeans,
+  identity: IdentityConfig,
+  oauth: AgentOAuth,
+): AccessTokens {
+  const secret = oauth.introspect ? identitySecrets(identity, secrets).providerClientSecret : null;
+  const idp = agentProviderClient({ identity, oauth, secret, clock });
+  const tokens = openAccessTokens(idp, {
+    ...oauth,
+    issuer: idp.settings.issuer,
+    audience: oauth.audience ?? resourceOf(identity.baseUrl),
+    linkIssuer: identity.provider.issuer,
+  });
+  let warnedAt = Number.NEGATIVE_INFINITY;
+  return {
+    async check(token) {
+      const checked = await tokens.check(token);
+      if (!("kind" in checked)) return checked;
+      if (checked.kind === "invalid") log.debug("access token refused", { why: checked.why });
+      else if (Math.abs(clock.now() - warnedAt) >= warnEveryMs) {
+        warnedAt = clock.now();
+        log.warn("access tokens cannot be checked", { why: checked.why });
+      }
+      return checked;
+    },
+  };
+}
+
+export function agentProviderClient(of: {
+  readonly identity: IdentityConfig;
+  readonly oauth: AgentOAuth;
+  /** Of the bot's own client, for introspection. */
+  readonly secret: string | null;
+  readonly clock: Clock;
+}): ProviderClient {
+  const { title, issuer, clientId } = of.identity.provider;
+  const given = { title, clientId, issuer: of.oauth.issuer ?? issuer, clientSecret: of.secret };
+  return providerClientOf(settingsOf({ ...given, allowsLoopbackHttp: of.identity.allowHttpLoopback }), of.clock);
+}

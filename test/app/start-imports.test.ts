@@ -1,0 +1,75 @@
+// Tests that every bot loads at its start only what every bot needs. The rest is loaded by import() where it is configured.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { byPath, isIn } from "../architecture/graph.ts";
+
+/** Each file and library that the start loads, with the file that imports it. */
+const loaded = new Map([["src/cli/start.ts", "src/cli/commands.ts"]]);
+for (const [file] of loaded)
+  for (const { target, kind } of byPath.get(file)?.imports ?? [])
+    if (kind === "static" && !loaded.has(target)) loaded.set(target, file);
+
+const loadedWhere = (isWanted: (path: string) => boolean): readonly string[] =>
+  [...loaded].filter(([path]) => isWanted(path)).map(([path, by]) => `${path}, by ${by}`);
+
+const librariesOfEveryBot = [
+  "@bufbuild/cel",
+  "@kubernetes/client-node",
+  "@slack/bolt",
+  "@slack/logger",
+  "@slack/web-api",
+  "ajv",
+  "canonicalize",
+  "croner",
+  "diff",
+  "jose/jws/compact/sign",
+  "kysely",
+  "pino",
+  "prom-client",
+  "rate-limiter-flexible",
+  "re2js",
+  "undici",
+  "yaml",
+];
+
+test("the start loads no library of a database server, a queue, sign-in, agents, tracing or an outside system", () => {
+  assert.ok(loaded.has("src/app/start-bot.ts") && loaded.has("@slack/bolt"));
+  const isLibrary = (path: string): boolean => !/^(src\/|node:)/.test(path);
+  assert.deepEqual(
+    loadedWhere((path) => isLibrary(path) && !isIn(path, librariesOfEveryBot)),
+    [],
+  );
+});
+
+const optionalParts = {
+  Git: [
+    "src/features/git/locate",
+    "src/features/git/plan/route.ts",
+    "src/features/git/run/commit.ts",
+    "src/features/git/run/merge.ts",
+    "src/integrations/rendering",
+    "src/kubernetes/locate",
+    "src/integrations/system/git/write-tree.ts",
+  ],
+  Helm: ["src/integrations/kubernetes/helm", "src/integrations/helm-repositories/registry.ts"],
+  BullMQ: ["src/jobs/bullmq/open.ts"],
+  PostgreSQL: ["src/store/postgres/open.ts", "src/store/postgres/write-queue.ts"],
+  NATS: ["src/integrations/nats/session.ts"],
+  MCP: ["src/features/agents/mcp/protocol.ts", "src/app/agent-tokens.ts"],
+  "sign-in": ["src/integrations/oidc"],
+  tracing: ["src/app/tracing/spans.ts"],
+};
+
+for (const [name, places] of Object.entries(optionalParts))
+  test(`the start does not load the code that does the work of ${name}`, () => {
+    const files = [...byPath.keys()];
+    for (const place of places)
+      assert.ok(
+        files.some((file) => isIn(file, [place])),
+        `${place} has moved`,
+      );
+    assert.deepEqual(
+      loadedWhere((path) => isIn(path, places)),
+      [],
+    );
+  });
