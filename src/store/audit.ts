@@ -36,6 +36,7 @@ function inserting(record: AuditRecord, line: string): Statement {
     sql: "INSERT INTO audit (seq, at, code, request, user_id, line) VALUES (?, ?, ?, ?, ?, ?)",
     params: [record.seq, record.at, record.code, record.request, record.actor?.userId ?? null, line],
     mustChange: 1,
+    writes: `audit/${record.seq}`,
   };
 }
 
@@ -43,7 +44,7 @@ function inserting(record: AuditRecord, line: string): Statement {
 export function movingHead(from: AuditHead | null, to: AuditHead | null): readonly Statement[] {
   if (from === null || to === null || from.size === to.size) return [];
   const sql = "UPDATE audit_head SET size = ?, hash = ? WHERE id = 1 AND size = ? AND hash = ?";
-  return [{ sql, params: [to.size, to.hash, from.size, from.hash], mustChange: 1 }];
+  return [{ sql, params: [to.size, to.hash, from.size, from.hash], mustChange: 1, writes: "audit_head" }];
 }
 
 /** The `code` column of a pruned record. No event has this code. */

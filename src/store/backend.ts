@@ -17,7 +17,7 @@ export interface Transaction {
   later(...statements: readonly Statement[]): void;
   /** The log's head as this transaction sees it. */
   readHead(): Promise<AuditHead>;
-  /** The backend writes the head's row once, before it commits. */
+  /** The backend writes the head's row before it commits. */
   moveHead(head: AuditHead): void;
 }
 

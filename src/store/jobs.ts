@@ -14,6 +14,7 @@ export function putJob(transaction: Transaction, { id, kind, request, dueAt, tar
       VALUES (?, ?, ?, ?, ?, ?, 0, NULL, 0)
       ON CONFLICT (id) DO UPDATE SET due_at = excluded.due_at WHERE jobs.due_at > excluded.due_at`,
     params: [id, kind, request, dueAt, dueAt, targets === undefined ? null : JSON.stringify(targets)],
+    writes: `jobs/${id}`,
   });
 }
 
@@ -60,6 +61,7 @@ export function dropJobs(transaction: Transaction, request: RequestId, kinds: re
   transaction.later({
     sql: `DELETE FROM jobs WHERE claimed_by IS NULL AND (${kinds.map(() => "(id > ? AND id < ?)").join(" OR ")})`,
     params: kinds.flatMap((kind) => [`${kind}:${request}:`, `${kind}:${request};`]),
+    writes: "jobs",
   });
 }
 

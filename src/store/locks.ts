@@ -43,5 +43,5 @@ export async function takeLocks(
 }
 
 export function freeLocks(transaction: Transaction, owner: RequestId): void {
-  transaction.later({ sql: "DELETE FROM locks WHERE owner = ?", params: [owner] });
+  transaction.later({ sql: "DELETE FROM locks WHERE owner = ?", params: [owner], writes: "locks" });
 }

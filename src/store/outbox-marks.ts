@@ -4,6 +4,7 @@ import type { OutboxReads } from "../core/ports/store.ts";
 import type { SentMessage } from "../core/records/outbox.ts";
 import type { Transaction, Writes } from "./backend.ts";
 import { type Database, padded, statementOf } from "./dialect.ts";
+import type { ReadByKey } from "./gather-reads.ts";
 import type { Statement } from "./worker-messages.ts";
 
 type Marks = Pick<OutboxReads, "markSent" | "markLater" | "markDropped">;
@@ -15,11 +16,9 @@ export function outboxMarks(database: Database, writer: Writes, options: OutboxO
     markSent: (ids, sent, { living, again }) =>
       marked((transaction) => {
         const gone = ids.filter((id) => id !== again?.row);
-        const writes = [rememberSent(ids, sent)];
-        if (gone.length > 0)
-          writes.push({ sql: `DELETE FROM outbox WHERE id IN (${listOf(gone)})`, params: padded(gone) });
-        if (living && !options.exclusive) writes.push(releaseNewer(ids, sent.key, options.holder));
-        transaction.later(...options.together(writes));
+        transaction.later(rememberSent(ids, sent));
+        if (gone.length > 0) transaction.later(deleteSent(gone));
+        if (living && !options.exclusive) transaction.later(releaseNewer(ids, sent.key, options.holder));
         if (again === undefined) return;
         // It is posted in Slack, so from now on the row is a later update.
         const once = { due_at: again.at, created_at: again.at, attempts: 0, claimed_until: 0, doubt_until: again.at };
@@ -66,7 +65,13 @@ function rememberSent(ids: readonly number[], { key, channelId, ts, sentAt }: Se
       SELECT key, CAST(? AS TEXT), CAST(? AS TEXT), CAST(? AS BIGINT) FROM (SELECT CAST(? AS TEXT) AS key ${ofOthers}) sharing WHERE true
       ON CONFLICT (key) DO UPDATE SET channel = excluded.channel, ts = excluded.ts, sent_at = excluded.sent_at`,
     params: [channelId, ts, sentAt, key, ...padded(others)],
+    writes: "sent",
+    reads: "outbox",
   };
+}
+
+function deleteSent(ids: readonly number[]): Statement {
+  return { sql: `DELETE FROM outbox WHERE id IN (${listOf(ids)})`, params: padded(ids), writes: "outbox/sent" };
 }
 
 /** A newer form has taken over the claim on the row that it replaced. */
@@ -74,6 +79,7 @@ function releaseNewer(ids: readonly number[], key: string, holder: string): Stat
   return {
     sql: "UPDATE outbox SET claimed_until = 0 WHERE key = ? AND living = 1 AND dropped IS NULL AND claimed_by = ? AND id > ?",
     params: [key, holder, Math.max(0, ...ids)],
+    writes: "outbox/newer",
   };
 }
 
@@ -82,6 +88,5 @@ export interface OutboxOptions {
   /** No other process can have this store open, so any other claim holder is dead. */
   readonly exclusive: boolean;
   readonly now: () => number;
-  /** Takes writes of which none reads or writes a row that an earlier one writes. It may make one statement of them. */
-  readonly together: (writes: readonly Statement[]) => readonly Statement[];
+  readonly byKey: ReadByKey;
 }

@@ -5,6 +5,7 @@ import type { OutboxReads } from "../core/ports/store.ts";
 import type { OutboxMessage, OutboxRow } from "../core/records/outbox.ts";
 import type { Transaction, Writes } from "./backend.ts";
 import { type Database, padded } from "./dialect.ts";
+import type { ReadByKey } from "./gather-reads.ts";
 import { outboxBody, readOutboxBody } from "./outbox-body.ts";
 import { outboxClaims } from "./outbox-claims.ts";
 import { type OutboxOptions, outboxMarks } from "./outbox-marks.ts";
@@ -18,19 +19,14 @@ const rowsPerStatement = 16;
  * A sender that holds the older row marks only that one, so the newer is still sent. The position and claim stay: if
  * another process sent the newer meanwhile, the older could reach Slack last and stay. `doubt_until` stays too.
  */
-export function putMessages(
-  transaction: Transaction,
-  messages: readonly OutboxMessage[],
-  options: OutboxOptions,
-): void {
+export function putMessages(transaction: Transaction, messages: readonly OutboxMessage[], now: number): void {
   const rows = newestForms(messages);
   for (let first = 0; first < rows.length; first += rowsPerStatement)
-    putSome(transaction, rows.slice(first, first + rowsPerStatement), options);
+    putSome(transaction, rows.slice(first, first + rowsPerStatement), now);
 }
 
-function putSome(transaction: Transaction, messages: readonly OutboxMessage[], options: OutboxOptions): void {
+function putSome(transaction: Transaction, messages: readonly OutboxMessage[], now: number): void {
   const { length } = messages;
-  const now = options.now();
   const row = `SELECT value + CAST(? AS BIGINT), value + CAST(? AS BIGINT), CAST(? AS TEXT), CAST(? AS INTEGER),
       CAST(? AS BIGINT), CAST(? AS BIGINT), 0, NULL, CAST(? AS TEXT), CAST(? AS TEXT), NULL, 0
     FROM counters WHERE name = 'outbox'`;
@@ -45,10 +41,16 @@ function putSome(transaction: Transaction, messages: readonly OutboxMessage[], o
       return [index + 1, index + 1, key, living ? 1 : 0, now, now, to.channelId, outboxBody(message)];
     }),
     mustChange: length,
+    writes: "outbox",
+    reads: "counters",
   };
-  const count = { sql: "UPDATE counters SET value = value + ? WHERE name = 'outbox'", params: [length] };
+  const count = {
+    sql: "UPDATE counters SET value = value + ? WHERE name = 'outbox'",
+    params: [length],
+    writes: "counters",
+  };
   transaction.wrote.outbox += length;
-  transaction.later(...options.together([insert, count]));
+  transaction.later(insert, count);
 }
 
 /** Keeps only the last version of each living message, at the position of its first. */
@@ -65,9 +67,13 @@ export function dropEdits(transaction: Transaction): void {
   });
 }
 
-export async function sentUnder(database: Database, key: string): ReturnType<OutboxReads["sent"]> {
-  const row = await database.selectFrom("sent").selectAll().where("key", "=", key).executeTakeFirst();
-  return row === undefined ? null : { key: row.key, channelId: row.channel, ts: row.ts, sentAt: row.sent_at };
+export function sentReader(database: Database, byKey: ReadByKey): OutboxReads["sent"] {
+  return byKey(async (keys: readonly string[]) => {
+    const rows = await database.selectFrom("sent").selectAll().where("key", "in", padded(keys)).execute();
+    return new Map(
+      rows.map(({ key, channel, ts, sent_at }) => [key, { key, channelId: channel, ts, sentAt: sent_at }]),
+    );
+  });
 }
 
 export function outboxOn(database: Database, writer: Writes, options: OutboxOptions): OutboxReads {
@@ -89,7 +95,7 @@ export function outboxOn(database: Database, writer: Writes, options: OutboxOpti
       };
     },
     claim: outboxClaims(writer, options),
-    sent: (key) => sentUnder(database, key),
+    sent: sentReader(database, options.byKey),
     async unsent(key) {
       const rows = await database.selectFrom("outbox").select("dropped").where("key", "=", key).execute();
       if (rows.length === 0) return null;

@@ -12,17 +12,22 @@ export type NextRequestRow = Omit<RequestRow, "secret" | "pruned"> & Partial<Pic
 /** So many requests of waiting transactions are read together with the one that is asked for. */
 const maxReadAhead = 15;
 
-export const selectRequestRows = (places: string): string =>
-  `SELECT id, revision, body, secret FROM requests WHERE id IN ${places} AND pruned IS NULL`;
+export const selectRequestRows = (places: string, more = ""): string =>
+  `SELECT id, revision, body, secret${more} FROM requests WHERE id IN ${places} AND pruned IS NULL`;
+
+/** Every step of a request also asks for the halt, so it is read in the same statement. */
+const withHalt = ", (SELECT value FROM settings WHERE name = 'halted') AS halted";
 
 export async function readRequestRow(transaction: Transaction, id: string): Promise<CachedRequestRow | null> {
   const { rows } = transaction;
   if (rows.get("requests", id) === undefined) {
     const ahead = transaction.waitingRequests().filter((other) => rows.get("requests", other) === undefined);
     const { places, params } = paddedList([...new Set([id, ...ahead])].slice(0, maxReadAhead + 1));
-    const sql = selectRequestRows(places);
+    const sql = selectRequestRows(places, withHalt);
     const found = new Map((await transaction.ask({ sql, params })).rows.map((row) => [row.id, row]));
     for (const one of params) rows.read("requests", one, found.get(one) ?? null);
+    for (const { halted = null } of found.values())
+      rows.read("settings", "halted", halted === null ? null : { value: halted });
   }
   return rows.get("requests", id) as CachedRequestRow | null;
 }
@@ -45,6 +50,7 @@ export function updateRequestRow(transaction: Transaction, before: CachedRequest
       revision = ?, body = ?, secret = ? WHERE id = ? AND revision = ?`,
     params: [...changingColumns(row), secret, id, before.revision],
     mustChange: 1,
+    writes: `requests/${id}`,
   });
   transaction.rows.set("requests", id, { revision, body, secret });
 }

@@ -7,8 +7,10 @@ export async function markSeen(
   transaction: Transaction,
   of: { readonly key: string; readonly until: number; readonly now: number },
 ): Promise<boolean> {
-  // Marks that ran out go first, so the table stays as small as what is still needed.
-  transaction.later({ sql: "DELETE FROM seen WHERE until <= ?", params: [of.now] });
-  const sql = "INSERT INTO seen (key, until) VALUES (?, ?) ON CONFLICT (key) DO NOTHING";
-  return (await transaction.ask({ sql, params: [of.key, of.until] })).changes === 1;
+  const sql = `INSERT INTO seen (key, until) VALUES (?, ?)
+    ON CONFLICT (key) DO UPDATE SET until = excluded.until WHERE seen.until <= ?`;
+  const { changes } = await transaction.ask({ sql, params: [of.key, of.until, of.now] });
+  // The table stays as small as what is still needed.
+  transaction.later({ sql: "DELETE FROM seen WHERE until <= ?", params: [of.now], writes: "seen" });
+  return changes === 1;
 }

@@ -5,7 +5,6 @@ import type { Transaction } from "./backend.ts";
 import { countChange } from "./changes.ts";
 import { type Database, padded, statementOf } from "./dialect.ts";
 import type { ReadByKey } from "./gather-reads.ts";
-import { readThrough } from "./read-through.ts";
 
 export function settingReader(database: Database, byKey: ReadByKey): (name: SettingName) => Promise<Json | null> {
   const read = byKey(async (names: readonly string[]) => {
@@ -17,7 +16,10 @@ export function settingReader(database: Database, byKey: ReadByKey): (name: Sett
 
 export async function readSettingIn(transaction: Transaction, name: SettingName): Promise<Json | null> {
   const query = { sql: "SELECT value FROM settings WHERE name = ?", params: [name] };
-  const row = await readThrough(transaction, { table: "settings", id: name, query });
+  const { rows } = transaction;
+  if (rows.get("settings", name) === undefined)
+    rows.read("settings", name, (await transaction.ask(query)).rows[0] ?? null);
+  const row = rows.get("settings", name) ?? null;
   return row === null ? null : (JSON.parse(String(row.value)) as Json);
 }
 

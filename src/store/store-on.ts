@@ -13,7 +13,7 @@ import { readChanges } from "./changes.ts";
 import { putCheckMemory, putQualityHistory, readCheckMemory, readQualityHistory } from "./checks.ts";
 import { cachedDelegations, endDelegation, insertDelegation } from "./delegations.ts";
 import type { Database } from "./dialect.ts";
-import { digestReads, putDigest, readDigestIn } from "./digests.ts";
+import { digestReads, putDigest, readDigestsIn } from "./digests.ts";
 import type { Encryptor } from "./encryption.ts";
 import { gatherReads, readEach } from "./gather-reads.ts";
 import { grantTokenReads, grantTokensIn } from "./grant-tokens.ts";
@@ -24,8 +24,7 @@ import { freeLease, takeLease } from "./leases.ts";
 import { leftoverReads, pruneLeftovers } from "./leftovers.ts";
 import { insertLink, linkReads, readLink, replaceLink } from "./links.ts";
 import { freeLocks, takeLocks } from "./locks.ts";
-import { dropEdits, outboxOn, putMessages, sentUnder } from "./outbox.ts";
-import type { OutboxOptions } from "./outbox-marks.ts";
+import { dropEdits, outboxOn, putMessages, sentReader } from "./outbox.ts";
 import { pruneRequest } from "./pruned-requests.ts";
 import { beginPruning, endPruning, pruningReads } from "./prunings.ts";
 import { refreshTokensIn } from "./refresh-tokens.ts";
@@ -70,7 +69,6 @@ export interface Backend {
   readonly sealer: Encryptor;
   /** No other process can have it open. */
   readonly exclusive: boolean;
-  readonly together?: OutboxOptions["together"];
   /** See `Store.overwrite`. */
   overwrite(): Promise<void>;
   /** Called after pending transactions have ended. */
@@ -90,8 +88,6 @@ interface TxContext extends Encryptor {
 export function storeOn(backend: Backend, options: StoreOptions): Store {
   const { writer, database, sealer, exclusive } = backend;
   const holder = Buffer.from(sealer.random(9)).toString("base64url");
-  const { together = (writes) => writes } = backend;
-  const outbox = { holder, exclusive, together, now: () => options.clock.now() };
   const delegations = cachedDelegations(database);
   const byKey = exclusive ? readEach : gatherReads;
   return {
@@ -104,7 +100,7 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
         .transact(async (transaction) => {
           wrote = transaction.wrote;
           const value = await work(txOn(transaction, options, { ...sealer, holder, put, messages }));
-          putMessages(transaction, messages, outbox);
+          putMessages(transaction, messages, options.clock.now());
           return value;
         }, reads?.request)
         // Also after a failed transaction: its commit may have been in progress when it was abandoned.
@@ -119,7 +115,7 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
     prunings: pruningReads(database),
     leftovers: leftoverReads(database),
     overwrite: () => backend.overwrite(),
-    outbox: outboxOn(database, writer, outbox),
+    outbox: outboxOn(database, writer, { holder, exclusive, byKey, now: () => options.clock.now() }),
     jobs: jobReads(database),
     settings: { get: settingReader(database, byKey) },
     grants: grantReads(database),
@@ -137,7 +133,7 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
     links: linkReads(database),
     signIns: signInReads(database, sealer.key),
     delegations: { inForce: (now) => delegations.inForce(now) },
-    digests: digestReads(database),
+    digests: digestReads(database, byKey),
     changes: () => readChanges(database),
     async close() {
       await writer.settle();
@@ -173,7 +169,7 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
     leftovers: { prune: (before, limit) => pruneLeftovers(transaction, before, limit) },
     outbox: {
       put: async (message) => void sealer.messages.push(message),
-      sent: (key) => sentUnder(transaction.database, key),
+      sent: (key) => sentReader(transaction.database, readEach)(key),
       dropEdits: async () => dropEdits(transaction),
     },
     jobs: {
@@ -253,7 +249,7 @@ function txOn(transaction: Transaction, { clock, seal }: StoreOptions, sealer: T
       end: (id, at) => endDelegation(transaction, id, at),
     },
     digests: {
-      get: (userId) => readDigestIn(transaction, userId),
+      several: (userIds) => readDigestsIn(transaction, userIds),
       put: (next) => putDigest(transaction, next),
     },
     leases: {

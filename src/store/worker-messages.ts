@@ -7,6 +7,13 @@ export interface Statement {
   readonly params: readonly SqlValue[];
   /** How many rows it must change; another count fails the whole transaction. */
   readonly mustChange?: number;
+  /**
+   * What it writes: a table, or `table/part` for rows that no other part has. PostgreSQL may then get it in one statement
+   * with its neighbours. Only for plain SQL with `?`, whose answer nobody needs.
+   */
+  readonly writes?: string;
+  /** What such a write reads besides, named in the same way. */
+  readonly reads?: string;
 }
 
 /** Statements for one connection, run in order without anything in between. */

@@ -1,7 +1,7 @@
 // The store's contract for transactions that share a commit and the rows that they have read.
 import assert from "node:assert/strict";
 import type { Store, Tx } from "../../src/core/ports/store.ts";
-import { requestId, sampleEvent, sampleRequest } from "../store/samples.ts";
+import { requestId, sampleEvent, sampleMessage, sampleRequest } from "../store/samples.ts";
 
 type Rule = (text: string, check: (store: Store) => Promise<void>) => void;
 
@@ -68,11 +68,45 @@ export function cachedRowRules(rule: Rule): void {
     assert.equal(isDurable, true);
   });
 
+  rule("a halt that is read along with a request is the newest one", async (store) => {
+    const { id } = sampleRequest();
+    await store.transact((tx) => tx.requests.insert(sampleRequest()));
+    const haltAfterRequest = async (tx: Tx) => {
+      await tx.requests.get(id);
+      return tx.settings.get("halted");
+    };
+    assert.equal(await store.transact(haltAfterRequest), null);
+    await store.transact((tx) => tx.settings.set("halted", "earlier"));
+    assert.equal(await store.transact(haltAfterRequest), "earlier");
+    assert.equal(
+      await store.transact((tx) => tx.settings.set("halted", "own").then(() => haltAfterRequest(tx))),
+      "own",
+    );
+  });
+
+  rule("writes of one transaction to the same rows take effect in their order", async (store) => {
+    const request = requestId("1");
+    const job = { id: `digest:${request}:1`, kind: "digest", request, dueAt: 5 } as const;
+    await store.transact(async (tx) => {
+      for (const dueAt of [5, 3, 4]) await tx.jobs.put({ ...job, dueAt });
+      await tx.jobs.put({ ...job, id: `expire:${request}:1`, kind: "expire" });
+      await tx.jobs.drop(request, ["expire"]);
+      for (let count = 0; count < 40; count += 1) {
+        await tx.audit.append(sampleEvent());
+        await tx.outbox.put(sampleMessage({ key: `message ${count}` }));
+      }
+    });
+    assert.deepEqual(await store.jobs.due(9, 10), [{ ...job, dueAt: 3 }]);
+    const { rows, lastId } = await store.outbox.after(0, 100);
+    assert.deepEqual([rows.length, rows.at(-1)?.id, lastId], [40, 40, 40]);
+    assert.equal((await store.transact((tx) => tx.audit.append(sampleEvent()))).seq, 40);
+  });
+
   rule("a pruned digest is gone for later transactions too", async (store) => {
     const digest = { userId: "U1", revision: 1, key: "k", openedAt: 1, pingedAt: 1, requests: [] };
     await store.transact((tx) => tx.digests.put(digest));
     await store.transact((tx) => tx.leftovers.prune(10, 10));
-    assert.equal(await store.transact((tx) => tx.digests.get("U1")), null);
+    assert.deepEqual(await store.transact((tx) => tx.digests.several(["U1"])), []);
   });
 
   rule("a request's jobs are dropped by kind, but not those that run, and not another request's", async (store) => {

@@ -785,7 +785,7 @@ export function storeContract(name: string, open: OpenForTest): void {
     assert.equal(await put(told(3, [])), false);
     assert.equal(await put(told(2, [])), true);
     assert.deepEqual(await store.digests.loud(), []);
-    assert.deepEqual(await store.transact((tx) => tx.digests.get("U1")), told(2, []));
+    assert.deepEqual(await store.transact((tx) => tx.digests.several(["U2", "U1"])), [told(2, [])]);
   });
 
   rule(

@@ -167,7 +167,7 @@ export interface Tx {
     end(id: DelegationId, at: number): Promise<boolean>;
   };
   readonly digests: {
-    get(userId: string): Promise<SentDigest | null>;
+    several(userIds: readonly string[]): Promise<readonly SentDigest[]>;
     /** Compare-and-set: `revision` is one more than what was read, 1 for a person without one; false changes nothing. */
     put(next: SentDigest): Promise<boolean>;
   };

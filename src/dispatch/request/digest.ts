@@ -19,10 +19,13 @@ const maxRequests = 100;
 
 /** Records that this transaction notifies these people. Throws on a concurrent write, and must then be retried. */
 export async function markNotified(tx: Tx, people: readonly PersonRef[], now: number): Promise<void> {
-  for (const { userId } of people) {
-    const known = (await tx.digests.get(userId)) ?? emptyDigest(userId);
-    await put(tx, { ...known, pingedAt: now });
-  }
+  const userIds = new Set(people.map(({ userId }) => userId));
+  for (const known of await readDigests(tx, userIds)) await put(tx, { ...known, pingedAt: now });
+}
+
+async function readDigests(tx: Tx, userIds: ReadonlySet<string>): Promise<readonly SentDigest[]> {
+  const stored = new Map((await tx.digests.several([...userIds])).map((one) => [one.userId, one]));
+  return [...userIds].map((userId) => stored.get(userId) ?? emptyDigest(userId));
 }
 
 /** Retry delay while the directory is down. */
@@ -43,10 +46,8 @@ export async function updateDigests(deps: Deps, job: Job): Promise<undefined | {
       if ((await tx.requests.get(request.id))?.revision !== request.revision && mayWait(request)) return false;
       let pending: Promise<readonly Request[]> | undefined;
       const others = (): Promise<readonly Request[]> => (pending ??= publicPending(tx));
-      // Read together, in one round trip to the database.
-      await Promise.all([...userIds].map((userId) => tx.digests.get(userId)));
-      for (const userId of userIds)
-        await updateDigest(deps, tx, { userId, request, waits: waitsFor.includes(userId), others });
+      for (const known of await readDigests(tx, userIds))
+        await updateDigest(deps, tx, { known, request, waits: waitsFor.includes(known.userId), others });
       return true;
     },
     { request: request.id },
@@ -77,15 +78,15 @@ async function publicPending(tx: Tx): Promise<readonly Request[]> {
 }
 
 interface Update {
-  readonly userId: string;
+  readonly known: SentDigest;
   readonly request: Request;
   /** Whether the request waits for this person. */
   readonly waits: boolean;
   readonly others: () => Promise<readonly Request[]>;
 }
 
-async function updateDigest(deps: Deps, tx: Tx, { userId, request, waits, others }: Update): Promise<void> {
-  const known = (await tx.digests.get(userId)) ?? emptyDigest(userId);
+async function updateDigest(deps: Deps, tx: Tx, { known, request, waits, others }: Update): Promise<void> {
+  const { userId } = known;
   const now = deps.clock.now();
   const isListed = known.requests.includes(request.id);
   const { alerted } = request.called ?? {};

@@ -95,11 +95,10 @@ async function stepStored(
 ): Promise<Stepped | Refusal | "look-again" | "not-there"> {
   return deps.store.transact(
     async (tx) => {
-      // Read together, in one round trip to the database.
-      const [request, ofAll] = await Promise.all([tx.requests.get(id), tx.settings.get("halted")]);
+      const request = await tx.requests.get(id);
       if (request === null) return "not-there";
       if (looked !== null && votersOf(request).some((userId) => !looked.userIds.has(userId))) return "look-again";
-      const halt = request.requester.agent === undefined ? ofAll : await haltFor(tx, request.requester);
+      const halt = await haltFor(tx, request.requester);
       const context: LifecycleContext = {
         now: deps.clock.now(),
         eligibilities: looked?.eligibilities ?? new Map(),

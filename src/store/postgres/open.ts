@@ -10,7 +10,6 @@ import { migrations } from "../migrations/index.ts";
 import { type AuditLoss, type StoreOptions, storeOn } from "../store-on.ts";
 import type { Statement, StatementResult } from "../worker-messages.ts";
 import type { Address } from "./address.ts";
-import { asOne } from "./as-one.ts";
 import { askOn, type DatabaseClock, startClock } from "./clock.ts";
 import { commitLookUpOn } from "./commit-outcome.ts";
 import { postgres } from "./dialect.ts";
@@ -112,7 +111,7 @@ async function openOn(options: PostgresOptions, { reads, close, ...how }: Openin
   };
   // Space that is freed is overwritten by the server's own vacuum, in its own time.
   const overwrite = async (): Promise<void> => undefined;
-  return storeOn({ writer, database, sealer, exclusive: false, together: asOne, overwrite, close: end }, how);
+  return storeOn({ writer, database, sealer, exclusive: false, overwrite, close: end }, how);
 }
 
 async function readOn(pool: pg.Pool, statement: Statement, where: string): Promise<StatementResult> {

@@ -40,6 +40,7 @@ export class Round {
   readonly #transaction: string;
   readonly #began: AuditHead;
   #head: AuditHead;
+  #storedHead: AuditHead;
   #pending: Statement[] = [];
   #hasWrites = false;
   /** The writes of the work that finished since the round's one savepoint; null before it is set. */
@@ -53,6 +54,7 @@ export class Round {
     this.#where = where;
     this.#head = { size: Number(row.size), hash: String(row.hash) };
     this.#began = this.#head;
+    this.#storedHead = this.#head;
     this.#transaction = String(row.transaction);
   }
 
@@ -69,6 +71,11 @@ export class Round {
 
   get head(): AuditHead {
     return this.#head;
+  }
+
+  /** What the head's row holds once the writes of the finished work are sent. */
+  get storedHead(): AuditHead {
+    return this.#storedHead;
   }
 
   /** It was rolled back as a whole, and its connection is still usable. */
@@ -104,12 +111,14 @@ export class Round {
     readonly sent: readonly Statement[];
     readonly unsent: readonly Statement[];
     readonly head: AuditHead;
+    readonly storesHead: boolean;
   }): void {
     const writes = [...work.sent, ...work.unsent];
     this.#hasWrites ||= writes.length > 0;
     this.#sinceSavepoint?.push(...writes);
     this.#pending.push(...work.unsent);
     this.#head = work.head;
+    if (work.storesHead) this.#storedHead = work.head;
   }
 
   /**
@@ -154,7 +163,7 @@ export class Round {
 
   /** Sends everything but the commit, so that row counts are checked before it. */
   async settle(): Promise<void> {
-    this.#pending.push(...movingHead(this.#began, this.#head));
+    this.#pending.push(...movingHead(this.#storedHead, this.#head));
     if (this.#pending.length > 0) await this.send([]);
   }
 }

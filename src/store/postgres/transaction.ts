@@ -1,10 +1,12 @@
 // One unit of work in a shared PostgreSQL transaction (a round). If it fails, the round takes back only its writes.
 import { StoreUnavailable } from "../../core/ports/store.ts";
+import { movingHead } from "../audit.ts";
 import type { AuditHead, Transaction } from "../backend.ts";
 import { type Database, databaseOn } from "../dialect.ts";
 import { TransactionRows } from "../row-cache.ts";
 import type { Statement, StatementResult } from "../worker-messages.ts";
 import { postgres } from "./dialect.ts";
+import { joinWrites } from "./join-writes.ts";
 import type { Round } from "./round.ts";
 
 const isWrite = ({ sql }: Statement): boolean => !/^select\b/i.test(sql);
@@ -56,12 +58,17 @@ export class UnitOfWork implements Transaction {
     this.#head = head;
   }
 
-  /** Sends the buffered writes, or hands them to the round if it has asked nothing. Only the commit remains. */
-  async finish(): Promise<void> {
+  /**
+   * Sends the buffered writes, or hands them to the round if it has asked nothing. Only the commit remains.
+   * The last work of a round writes the log's head with them, which saves the round a statement and a round trip.
+   */
+  async finish({ isLast }: { readonly isLast: boolean }): Promise<void> {
     this.#mustBeUnderWay();
     this.#over = true;
+    const storesHead = isLast && this.wrote.audit > 0;
+    if (storesHead) this.#unsent.push(...movingHead(this.#round.storedHead, this.#head));
     if (this.#answers.length > 0 && this.#unsent.length > 0) await this.#send();
-    this.#round.keep({ sent: this.#sent, unsent: this.#unsent, head: this.#head });
+    this.#round.keep({ sent: this.#sent, unsent: joinWrites(this.#unsent), head: this.#head, storesHead });
     this.rows.share();
   }
 
@@ -74,7 +81,7 @@ export class UnitOfWork implements Transaction {
   }
 
   #send(): Promise<readonly StatementResult[]> {
-    const statements = this.#unsent;
+    const statements = joinWrites(this.#unsent);
     this.#unsent = [];
     this.#round.enter();
     this.#sent.push(...statements.filter(isWrite));

@@ -119,7 +119,7 @@ export class WriteQueue implements Writes {
       );
       try {
         const settle = await next.run(work);
-        await work.finish();
+        await work.finish({ isLast: this.#waiting.length === 0 });
         done.push({ settle, fail: next.fail });
       } catch (error) {
         await work.rollBack();
