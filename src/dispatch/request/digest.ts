@@ -3,6 +3,7 @@
 import { waitingFor } from "../../approvals/quorum/eligible.ts";
 import type { PersonRef } from "../../core/person.ts";
 import type { Job, SentDigest, Tx } from "../../core/ports/store.ts";
+import type { OutboxMessage } from "../../core/records/outbox.ts";
 import { hasExpired, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
@@ -103,7 +104,8 @@ async function updateDigest(deps: Deps, tx: Tx, { known, request, waits, others 
   const openKey = known.requests.length > 0 ? known.key : null;
   const isFresh = now >= known.openedAt && now - known.openedAt < gatherMs;
   if (openKey !== null && !isAlert && (isListed || isFresh)) {
-    await post(tx, { userId, key: openKey, message });
+    // After a vote that does not decide, this edit goes out with the card's, and may be replaced meanwhile.
+    await post(tx, { userId, key: openKey, message, routine: !waits && request.state === "pending" });
     await put(tx, { ...known, requests: ids });
     return;
   }
@@ -126,13 +128,12 @@ async function put(tx: Tx, known: SentDigest): Promise<void> {
 /** To the person's own channel with the bot. */
 async function post(
   tx: Tx,
-  { userId, key, message }: { userId: string; key: string; message: ReturnType<typeof movedMessage> },
+  { userId, ...form }: { readonly userId: string } & Pick<OutboxMessage, "key" | "message" | "routine">,
 ): Promise<void> {
   await tx.outbox.put({
-    key,
+    ...form,
     living: true,
     to: { channelId: userId, thread: null },
-    message,
     request: null,
     lane: "answer",
   });
