@@ -10,8 +10,10 @@ const aims: Readonly<Record<string, Bound>> = {
   "one.changes": atLeast(50),
   "one.vote-p99": atMost(250),
   "one.slack-calls": atMost(12),
-  "one.statements": atMost(120),
+  "one.statements": atMost(80),
   "one.socket-writes": atMost(60),
+  "one.alone.slack-calls": atMost(21),
+  "one.alone.statements": atMost(212),
 };
 
 function figure(name: string, value: number, unit: string): Figure {
