@@ -104,6 +104,12 @@ export interface GitRepository {
   /** The commits that `to` has and `from` has not, newest first. Empty if `from` contains `to`. */
   commitsBetween(from: string, to: string): Promise<CommitList | Refusal>;
 
+  /**
+   * Why the bot could not merge a pull request into the branch within this time without a person, or can't tell. null: at
+   * most checks stand in the way.
+   */
+  mergeObstacle(branch: string, withinMs: number): Promise<string | null | Refusal>;
+
   /** Where the host can't bind the parent, a push at the last moment shows in the answer's `parents`. */
   commit(commit: NewCommit, deadlineMs: number): Promise<HostAnswer<CommitInfo>>;
   /** Only for branches that the bot has created. A branch that is gone counts as done. */

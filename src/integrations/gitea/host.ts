@@ -44,6 +44,14 @@ export function giteaHost(connection: Connection): Host {
       const hasRules = numberAt(found, 0, "required_approvals") > 0 || at(found, "enable_status_check") === true;
       return at(found, "protected") === true && (hasRules || at(found, "user_can_push") !== true);
     },
+    async mergeObstacle(branch) {
+      const found = await calls.read(`/branches/${inPath(branch)}`);
+      if (at(found, "protected") === false) return null;
+      const approvals = numberAt(found, -1, "required_approvals");
+      if (approvals < 0) throw calls.notUnderstood();
+      if (approvals > 0) return "the branch requires a review";
+      return at(found, "user_can_merge") === false ? "the bot may not merge into the branch" : null;
+    },
     commit: (wanted) => commit(calls, wanted),
     deleteBranch: (branch) => calls.write({ method: "DELETE", path: `/branches/${inPath(branch)}`, value: () => true }),
   };

@@ -39,6 +39,7 @@ export function githubHost(connection: Connection, as: "app" | "token"): Host {
       return { commits, isComplete: commits.length === numberAt(found, -1, "total_commits") };
     },
     needsPullRequest: async (branch) => (await protectionOf(calls, branch)).needsPullRequest,
+    mergeObstacle: async (branch) => (await protectionOf(calls, branch)).mergeObstacle,
     commit: (wanted) => commit(calls, wanted),
     deleteBranch: (branch) =>
       calls.write({ method: "DELETE", path: `/git/refs/heads/${inPath(branch)}`, value: () => true }),

@@ -1,12 +1,15 @@
 // Reads what protects a branch on GitHub: its rulesets, and a classic protection rule.
 
-import { at, listAt, textAt } from "../../core/json/json.ts";
+import { at, type Json, listAt, numberAt, textAt } from "../../core/json/json.ts";
+import { oneLine } from "../../core/text/one-line.ts";
 import { type Calls, inPath } from "../system/git/calls.ts";
 
 export interface Protection {
   readonly needsPullRequest: boolean;
   readonly checks: readonly string[];
   readonly hasMergeQueue: boolean;
+  /** What a merge needs besides its checks. */
+  readonly mergeObstacle: string | null;
   /** That the rules allow, by preference. */
   readonly methods: readonly string[];
 }
@@ -33,8 +36,23 @@ export async function protectionOf(calls: Calls, branch: string): Promise<Protec
       ...required.map((one) => textAt(one, "context")),
     ],
     hasMergeQueue: types.includes("merge_queue"),
+    mergeObstacle:
+      rules.map(mergeObstacleIn).find((one) => one !== null) ??
+      (isClassic ? "the branch has a classic protection rule, and only an admin can read whether it requires a review" : null),
     methods: methods
       .filter((method) => method !== "merge" || !types.includes("required_linear_history"))
       .filter((method) => limits.every((allowed) => allowed.length === 0 || allowed.includes(method))),
   };
+}
+
+function mergeObstacleIn(rule: Json): string | null {
+  const [type, parameters] = [textAt(rule, "type"), at(rule, "parameters")];
+  if (type === "merge_queue") return "the branch has a merge queue";
+  if (harmless.includes(type) || type === "required_status_checks" || type === "workflows") return null;
+  if (type !== "pull_request") return `the bot can't tell what the branch's rule “${oneLine(type, 60)}” requires`;
+  const needsReview =
+    numberAt(parameters, 1, "required_approving_review_count") > 0 ||
+    listAt(parameters, "required_reviewers").length > 0 ||
+    ["require_code_owner_review", "require_last_push_approval"].some((key) => at(parameters, key) === true);
+  return needsReview ? "the branch requires a review" : null;
 }

@@ -7,7 +7,7 @@ import { Calls, type Connection } from "../system/git/calls.ts";
 import type { CheckedCommit, Host } from "../system/git/host.ts";
 import { mergeRequests } from "./merge-requests.ts";
 
-const developer = 30;
+const [developer, maintainer] = [30, 40];
 const branchPath = (branch: string): string => `/repository/branches/${encodeURIComponent(branch)}`;
 
 export function gitlabHost(connection: Connection): Host {
@@ -20,10 +20,7 @@ export function gitlabHost(connection: Connection): Host {
     commitPath: "/-/commit/",
     async checkWritable() {
       const found = await calls.read("");
-      const levels = ["project_access", "group_access"].map((key) =>
-        numberAt(found, 0, "permissions", key, "access_level"),
-      );
-      const isWritable = Math.max(...levels) >= developer && at(found, "archived") !== true;
+      const isWritable = accessLevelIn(found) >= developer && at(found, "archived") !== true;
       return isWritable ? null : api.says(`the bot can't write to ${name}`);
     },
     async branchHead(branch) {
@@ -46,10 +43,14 @@ export function gitlabHost(connection: Connection): Host {
       return { commits: commits.map(commitOf).reverse(), isComplete: true };
     },
     needsPullRequest: (branch) => needsMergeRequest(calls, branch),
+    mergeObstacle: (branch) => mergeObstacle(calls, branch),
     commit: (wanted) => commit(calls, wanted),
     deleteBranch: (branch) => calls.write({ method: "DELETE", path: branchPath(branch), value: () => true }),
   };
 }
+
+const accessLevelIn = (project: Json): number =>
+  Math.max(...["project_access", "group_access"].map((key) => numberAt(project, 0, "permissions", key, "access_level")));
 
 function commitOf(commit: Json): CommitInfo {
   return {
@@ -65,7 +66,18 @@ async function needsMergeRequest(calls: Calls, branch: string): Promise<boolean>
   const found = await calls.find(branchPath(branch));
   if (at(found, "protected") !== true) return false;
   if (at(found, "can_push") !== true) return true;
-  if (at(await calls.read(""), "only_allow_merge_if_pipeline_succeeds") === true) return true;
+  return at(await calls.read(""), "only_allow_merge_if_pipeline_succeeds") === true || needsReview(calls, branch);
+}
+
+async function mergeObstacle(calls: Calls, branch: string): Promise<string | null> {
+  const [project, found] = [await calls.read(""), await calls.read(branchPath(branch))];
+  if (at(project, "merge_trains_enabled") === true) return "the project has merge trains";
+  if (await needsReview(calls, branch)) return "the branch requires a review";
+  const isForMaintainers = at(found, "protected") === true && at(found, "developers_can_merge") === false;
+  return isForMaintainers && accessLevelIn(project) < maintainer ? "the bot may not merge into the branch" : null;
+}
+
+async function needsReview(calls: Calls, branch: string): Promise<boolean> {
   const protections = await calls.all("/protected_branches");
   const covers = (one: Json) => matchesGlob(textAt(one, "name"), branch);
   if (protections.some((one) => covers(one) && at(one, "code_owner_approval_required") === true)) return true;

@@ -87,3 +87,36 @@ test("a GitHub App asks for no more rights than it needs, and must be installed 
     [{ permissions }],
   );
 });
+
+const reviewed = (parameters: object) => ({
+  ...ruled(""),
+  "/rules/branches/main": [{ type: "pull_request", parameters: { required_approving_review_count: 0, ...parameters } }],
+});
+const guarded = (more: object) => ({ "/branches/main": { protected: true, ...more } });
+const asDeveloper = { "acme/deploy": { permissions: { project_access: { access_level: 30 } } } };
+
+for (const [host, what, patches, expected] of [
+  ["github", "a pull request without reviews", reviewed({}), null],
+  ["github", "required checks", ruled("required_status_checks"), null],
+  ["github", "a required review", reviewed({ required_approving_review_count: 1 }), /requires a review/],
+  ["github", "code owners", reviewed({ require_code_owner_review: true }), /requires a review/],
+  ["github", "a review of the last push", reviewed({ require_last_push_approval: true }), /requires a review/],
+  ["github", "a team's review", reviewed({ required_reviewers: [{}] }), /requires a review/],
+  ["github", "a merge queue", ruled("merge_queue"), /merge queue/],
+  ["github", "an unknown rule", ruled("new_rule"), /can't tell what the branch's rule “new_rule” requires/],
+  ["github", "a classic rule", { "deploy/branches/main": classic }, /only an admin can read/],
+  ["gitlab", "no rule", {}, null],
+  ["gitlab", "a merge train", { "acme/deploy": { merge_trains_enabled: true } }, /merge trains/],
+  ["gitlab", "an approval rule", { "/approval_rules": [{ approvals_required: 1 }] }, /requires a review/],
+  ["gitlab", "code owners", { "/protected_branches": owners }, /requires a review/],
+  ["gitlab", "maintainers only", { ...asDeveloper, ...guarded({ developers_can_merge: false }) }, /may not merge/],
+  ["gitea", "required checks", guarded(pattern), null],
+  ["gitea", "a required review", guarded({ required_approvals: 1 }), /requires a review/],
+  ["gitea", "a list of who may merge", guarded({ user_can_merge: false }), /may not merge/],
+] as const)
+  test(`${host}: with ${what}, the bot ${expected ? "can't" : "can"} merge without a person`, async (t) => {
+    const { port } = await patched(t, host, patches);
+    const obstacle = await port.mergeObstacle("main", 600_000);
+    if (expected === null) assert.equal(obstacle, null);
+    else assert.match(String(obstacle), expected);
+  });

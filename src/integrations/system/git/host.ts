@@ -57,6 +57,8 @@ export interface Host {
   commitsBetween(from: string, to: string): Promise<CommitList>;
   /** Whether changes to the branch must go through pull requests, whatever the credential could bypass. */
   needsPullRequest(branch: string): Promise<boolean>;
+  /** What a merge into the branch needs besides its checks, as a clause. A rule that the bot can't read counts too. */
+  mergeObstacle(branch: string): Promise<string | null>;
   commit(commit: CheckedCommit): Promise<HostAnswer<CommitInfo>>;
   deleteBranch(branch: string): Promise<HostAnswer<unknown>>;
   openPullRequest(pullRequest: NewPullRequest): Promise<HostAnswer<HostedPullRequest>>;

@@ -3,6 +3,7 @@
 import { textAt } from "../../../core/json/json.ts";
 import type { GitRepository } from "../../../core/ports/git.ts";
 import type { Refusal } from "../../../core/refusal.ts";
+import { formatDuration } from "../../../core/time/duration.ts";
 import type { JsonApi } from "../../https/json.ts";
 import type { Credential } from "../github-app.ts";
 import { type Connection, caught } from "./calls.ts";
@@ -67,6 +68,10 @@ function repositoryOf(settings: HostedSettings, within: (deadlineMs?: number) =>
       }),
     readFile: (id, path) => caught(() => readText(host, id, path)),
     commitsBetween: (from, to) => caught(() => host.commitsBetween(rootOf(from).id, rootOf(to).id)),
+    mergeObstacle: async (branch, withinMs) =>
+      settings.checksStartWithinMs >= withinMs
+        ? `a pull request waits ${formatDuration(settings.checksStartWithinMs)} for its checks to start (checksStartWithin)`
+        : caught(() => host.mergeObstacle(branch)),
     commit: (wanted, deadlineMs) => answered(() => commit(within(deadlineMs), settings, wanted)),
     deleteBranch: (branch) => answered(() => deleteBranch(host, settings, branch)),
     openPullRequest: (wanted, deadlineMs) => answered(() => openPullRequest(within(deadlineMs), settings, wanted)),
