@@ -170,7 +170,6 @@ test("plans of commits", async (t) => {
   });
 
   await t.test("a change that can't be a commit says why, and a suspended app is changed directly", async () => {
-    assert.match(await ask(`${setImage("coupons", "v2")} --undo-if-worse`), /It is a commit/);
     repository.push("main", { "apps/coupons/broken.yaml": "apiVersion: v1\nmetadata: {}\nkind: [" });
     assert.match(await ask(setImage("coupons", "v2")), /broken\.yaml.*suspend \S*coupons for 1h/s);
     const card = await requestChange(testEnv, ana, "suspend referrals for 1h");

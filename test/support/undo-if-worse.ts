@@ -28,15 +28,16 @@ export const writtenTo = ({ cluster }: TestEnv, name: string): readonly string[]
     .filter((one) => one.done && isWriteTo(name)(one))
     .flatMap(({ body }) => /web:(\w+)|"replicas":(\d+)/.exec(body)?.slice(1).filter(Boolean) ?? []);
 
-export const podsOf = ({ cluster }: TestEnv, name: string) =>
-  cluster.objects.list("Pod", "shop").filter((pod) => textAt(pod, "metadata", "name").startsWith(`${name}-`));
+export const podsOf = ({ cluster }: TestEnv, name: string, namespace = "shop") =>
+  cluster.objects.list("Pod", namespace).filter((pod) => textAt(pod, "metadata", "name").startsWith(`${name}-`));
 
 /** The pods of the earlier revision may still be there when a rollout is done, and their crash would mean nothing. */
-export function crashOnePod(testEnv: TestEnv, name: string): void {
-  const pod = podsOf(testEnv, name).findLast(({ metadata }) => metadata.deletionTimestamp === undefined);
-  const crashed = { name, ready: false, restartCount: 3, state: { waiting: { reason: "CrashLoopBackOff" } } };
+export function crashOnePod(testEnv: TestEnv, name: string, namespace = "shop"): void {
+  const pod = podsOf(testEnv, name, namespace).findLast(({ metadata }) => metadata.deletionTimestamp === undefined);
+  const container = textAt(pod, "spec", "containers", 0, "name");
+  const crashed = { name: container, ready: false, restartCount: 3, state: { waiting: { reason: "CrashLoopBackOff" } } };
   testEnv.cluster.objects.editStatus(
-    { kind: "Pod", namespace: "shop", name: pod?.metadata.name ?? "" },
+    { kind: "Pod", namespace, name: pod?.metadata.name ?? "" },
     { conditions: [{ type: "Ready", status: "False" }], containerStatuses: [crashed] },
   );
 }

@@ -1,9 +1,10 @@
 // Renders the undo that is approved with a change: what it does, when it runs, and what became of it.
 
 import { bold, code, type Piece, time } from "../../core/messages/message.ts";
-import { expiredUnused } from "../../core/records/auto-undo.ts";
+import { expiredUnused, type PlannedUndo } from "../../core/records/auto-undo.ts";
 import type { Plan } from "../../core/records/plan.ts";
 import { isOver, type Request } from "../../core/records/request.ts";
+import { counted } from "../../core/text/plural.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 
@@ -14,8 +15,18 @@ export function plannedUndoParts({ undoIfWorse: undo, risks }: Plan): readonly P
   const own = undo.risks.filter((risk) => risk.isKnown !== true && !risks.some(({ says }) => says === risk.says));
   return [
     { kind: "text", icon: "undo", text: [bold("Undo if worse:"), ` ${undo.title}. ${condition}`] },
+    ...ownerParts(undo),
     ...own.map(({ level, says }): Piece => ({ kind: "text", icon: level, text: [`Risk of the undo: ${says}`] })),
   ];
+}
+
+const maxLines = 12;
+
+function ownerParts({ byOwner }: PlannedUndo): readonly Piece[] {
+  if (byOwner === undefined) return [];
+  const more = byOwner.lines.length - maxLines;
+  const rest = more > 0 ? [`and ${counted(more, "more line")}: the changes above, the other way round`] : [];
+  return [{ kind: "code", text: [...byOwner.lines.slice(0, maxLines), ...rest].join("\n") }];
 }
 
 /** For the card of a change with an undo, and for the card of that undo. */

@@ -5,6 +5,7 @@ import type { BreakGlassPort } from "./break-glass.ts";
 import type { Checks } from "./checks.ts";
 import type { Clock } from "./clock.ts";
 import type { Clusters } from "./clusters.ts";
+import type { CommitUndos } from "./commit-undos.ts";
 import type { Delegations } from "./delegations.ts";
 import type { Freezes } from "./freezes.ts";
 import type { Health } from "./health.ts";
@@ -43,4 +44,6 @@ export interface Ports {
   readonly gitOwner?: Owner;
   /** Likewise. Absent: no edit is a Helm upgrade. */
   readonly helmOwner?: Owner;
+  /** For automatic undos, not for verbs. Absent: no commit has one. */
+  readonly commitUndos?: CommitUndos;
 }

@@ -2,6 +2,7 @@
 
 import type { Digest } from "../json/digest.ts";
 import type { ObjectRef } from "../kube/kube.ts";
+import type { WorkloadState } from "./auto-undo.ts";
 
 export interface AfterChangeConfig {
   readonly enabled: boolean;
@@ -13,6 +14,8 @@ export interface AfterChange {
   /** How long the check goes on after the request has ended. It also runs while the rollout does. */
   readonly windowMs: number;
   readonly workloads: readonly CheckedWorkload[];
+  /** For the undo of a commit: the workload as it will be left. A merge can come long after the claim, and renews this. */
+  readonly left?: WorkloadState;
   /** How many more the change is about, which are not checked. */
   readonly leftOut?: number;
   /** Absent until there is something to say. */

@@ -19,6 +19,8 @@ export interface PlannedUndo {
   readonly title: string;
   /** It is planned again before it runs, and runs only with this digest. */
   readonly digest: Digest;
+  /** The workload's owner makes it, as it made the change. The digest then covers its edits, objects and hooks. */
+  readonly byOwner?: { readonly owner: "git" | "helm"; readonly lines: readonly string[] };
   readonly risks: readonly RiskFact[];
   /** What the policy would be asked if it were typed. */
   readonly questions: readonly StepQuestion[];
@@ -35,6 +37,8 @@ export interface WorkloadState {
   readonly replicas: number;
   /** Of a Deployment; otherwise 0. */
   readonly revision: number;
+  /** Its full name, where an owner makes the change. Absent: the plan has no other object. */
+  readonly object?: string;
 }
 
 export interface LeftState extends WorkloadState {
@@ -60,6 +64,6 @@ export interface UndoneChange {
   readonly left: LeftState;
   /** What got worse, as a sentence. */
   readonly why: string;
-  /** It does not start after this. */
+  /** It does not start after this, and its pull request is not merged after this. */
   readonly until: number;
 }

@@ -63,6 +63,16 @@ export interface CommitChange {
   readonly waiting: { readonly commits: readonly WaitingCommit[]; readonly objects: readonly PreviewedChange[] };
   /** The other verbs that would make the same changes. The policy is asked about each. */
   readonly sameAs: readonly SameAs[];
+  /** What an undo is bound to. It is outside the digest, and absent in the plans of earlier versions. */
+  readonly rendered?: RenderedParts;
+}
+
+export interface RenderedParts {
+  /** Hashes of the changed objects, as the files give them. */
+  readonly before: string;
+  readonly after: string;
+  /** The other objects that run in each sync of the apps. */
+  readonly hooks: { readonly names: readonly string[]; readonly fingerprint: string };
 }
 
 export function commitIn(changes: readonly { readonly kind: string }[]): CommitChange | undefined {

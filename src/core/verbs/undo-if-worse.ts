@@ -27,5 +27,5 @@ export function noUndoOfVerb({ name, intent }: { readonly name: string; readonly
   }
   const back = name.startsWith("helm ") ? "helm rollback RELEASE" : "rollback NAME";
   const hint = `${withoutFlag} If a workload gets worse, the card says so. Then go back with \`/ops ${back}\``;
-  return { ...noExactUndo(`“${name}” has no exact undo. Only “set image” and “scale” have one.`), hint };
+  return { ...noExactUndo(`“${name}” has no exact undo. The help of each verb that has one lists the flag.`), hint };
 }

@@ -7,6 +7,7 @@ import { fullName, type KubeObject, type ObjectRef } from "../../core/kube/kube.
 import type { Person } from "../../core/person.ts";
 import type { Overview } from "../../core/ports/clusters.ts";
 import type { AfterChange, CheckedWorkload, PodsBefore } from "../../core/records/after-change.ts";
+import { commitIn } from "../../core/records/git.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { allObjectChanges, objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isApprovedWithRun, type Request } from "../../core/records/request.ts";
@@ -42,7 +43,13 @@ export async function noteBefore(deps: Deps, request: Request, plan: Plan, as: P
   const all = [...new Map([...direct, ...runners, ...deployed.flat()].map((one) => [fullName(one), one])).values()];
   if (all.length === 0) return null;
   const workloads = await Promise.all(all.slice(0, maxWorkloads).map((object) => noted(deps, plan, object, as)));
-  return { windowMs, workloads, ...(all.length > maxWorkloads ? { leftOut: all.length - maxWorkloads } : {}) };
+  const left = commitIn(plan.changes) && plan.undoIfWorse?.left;
+  return {
+    windowMs,
+    workloads,
+    ...(left && { left }),
+    ...(all.length > maxWorkloads ? { leftOut: all.length - maxWorkloads } : {}),
+  };
 }
 
 /** Labels, annotations and a pause leave the pods as they are. */

@@ -3,7 +3,7 @@
 import type { Attachment } from "../../core/messages/message.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { AfterChange, ChangeVerdict } from "../../core/records/after-change.ts";
-import type { Request } from "../../core/records/request.ts";
+import { changedAtOf, type Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 import { cardOf } from "../request/messages.ts";
 import { troubleNotice } from "./notice.ts";
@@ -48,7 +48,7 @@ export async function recordFound(
 async function hasUndoBegun(tx: Tx, { autoUndo }: Request): Promise<boolean> {
   const id = autoUndo?.state === "armed" ? undefined : autoUndo?.by;
   const undo = id === undefined ? null : await tx.requests.get(id);
-  return undo !== null && undo.execution !== null;
+  return undo !== null && changedAtOf(undo) !== null;
 }
 
 /** Each kind of notice has one key, so trouble that comes and goes is told once. */

@@ -39,8 +39,8 @@ export async function callOffUndo(
     `The undo of ${id} can't be called off any more: it has started, as ${autoUndo.by}.`,
     `To get the change back, request it again when the undo has ended: \`/ops request ${autoUndo.by}\``,
   );
-  // Cancelling an undo that was written would only end the watching of its result.
-  const also = async (_: Tx, undo: Request): Promise<Refusal | null> => (undo.execution === null ? null : tooLate);
+  // Cancelling an undo that was written would only end the watching of its result. An open pull request is closed.
+  const also = async (_: Tx, undo: Request): Promise<Refusal | null> => (undo.state === "cancelled" ? null : tooLate);
   const cancelled = await transition(deps, autoUndo.by, { kind: "cancel", by, reason }, { also });
   if (!isRefusal(cancelled)) return deps.store.requests.get(id);
   return cancelled.code === "execution-started" ? tooLate : cancelled;

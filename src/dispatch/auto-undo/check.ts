@@ -1,27 +1,35 @@
 // Checks that an automatic undo still fits: the harm lasts, nobody has changed the workload, and what it restores works.
 
-import { at, listAt, textAt } from "../../core/json/json.ts";
-import { fullName, type KubeObject } from "../../core/kube/kube.ts";
+import { isDeepStrictEqual } from "node:util";
+import { fullName } from "../../core/kube/kube.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { LeftState } from "../../core/records/auto-undo.ts";
+import { podSpecPath } from "../../core/records/edit.ts";
+import { commitIn } from "../../core/records/git.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { objectChanges, type Plan } from "../../core/records/plan.ts";
+import { allObjectChanges, type Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
-import { imagesOf } from "../../kubernetes/history.ts";
+import { valueAt } from "../../kubernetes/edits.ts";
 import { crashReasonOf, runningPodsOf } from "../../kubernetes/live/crashing-pods.ts";
 import { clusterOf, type Live, readLive } from "../../kubernetes/live/live.ts";
 import { readScalerSince } from "../../kubernetes/live/scaler.ts";
 import { podState } from "../../kubernetes/pod-state.ts";
+import { merged } from "../../kubernetes/three-way-merge.ts";
 import { workloadStateOf } from "../../kubernetes/workload-state.ts";
 
 const changedSince = (name: string): Refusal =>
   refuse("stale-object", `Somebody has changed ${name} since.`, `See what changed: \`/ops changes ${name}\``);
 
+function workloadChangeIn({ changes }: Plan, { object: name }: LeftState): PreviewedChange {
+  const change = allObjectChanges(changes).find(({ object }) => name === undefined || fullName(object) === name);
+  if (change === undefined) throw new Error("a change and its undo are about the same workload");
+  return change;
+}
+
 /** `left`: the workload as the change left it. Reads with the requester's rights. */
 export async function checkUnchanged(clusters: Clusters, plan: Plan, left: LeftState): Promise<Live | Refusal> {
-  const [change] = objectChanges(plan.changes);
-  if (change === undefined) throw new Error("a plan with an undo changes one object");
+  const change = workloadChangeIn(plan, left);
   const name = fullName(change.object);
   const live = await readLive(clusters, change.object);
   if (isRefusal(live)) return live;
@@ -45,11 +53,13 @@ export async function checkUndoFits(clusters: Clusters, undo: Plan, left: LeftSt
   if (isRefusal(live)) return live;
   const cluster = clusterOf(clusters, live.ref.cluster);
   if (isRefusal(cluster)) return cluster;
-  const [change] = objectChanges(undo.changes);
-  if (change === undefined || change.after?.kind === "Scale") return null;
+  const change = workloadChangeIn(undo, left);
+  const [from, to] = [valueAt(change.before, podSpecPath), valueAt(change.after, podSpecPath)];
+  if (isDeepStrictEqual(from, to) || to === undefined) return null;
   const pods = await runningPodsOf(cluster, live);
   if (isRefusal(pods)) return pods;
-  const old = pods.filter((pod) => runsImagesOf(pod, change));
+  // A pod of the earlier revision already has what the undo restores.
+  const old = pods.filter(({ spec }) => isDeepStrictEqual(merged(spec, from, to), spec));
   const crash = old.map(crashReasonOf).find((reason) => reason !== null);
   // One pod of the old revision may fail under the load that the new ones don't take.
   if (crash === undefined || old.some((pod) => podState(pod).ready)) return null;
@@ -65,8 +75,9 @@ export function checkStillWorse(change: Request | null): Refusal | null {
   return refuse("no-exact-undo", "The harm is over, or is no longer sure to come from the change.", "");
 }
 
-function runsImagesOf(pod: KubeObject, { after }: PreviewedChange): boolean {
-  const running = ["initContainers", "containers"].flatMap((list) => listAt(pod, "spec", list));
-  const restored = imagesOf(at(after, "spec", "template"));
-  return restored.every((image) => running.some((container) => textAt(container, "image") === image));
+/** A commit takes several calls after the claim, and its pull request may wait. What has landed is still synced. */
+export function checkUndoInTime({ undoes, plan, execution }: Request, now: number): Refusal | null {
+  if (undoes === undefined || commitIn(plan.changes) === undefined || execution?.commit?.landed !== undefined)
+    return null;
+  return now < undoes.until ? null : refuse("expired", "The window of the undo has ended.", "");
 }

@@ -3,7 +3,8 @@
 import type { Job } from "../../core/ports/stored-jobs.ts";
 import { expiredUnused } from "../../core/records/auto-undo.ts";
 import { changedObjects } from "../../core/records/plan.ts";
-import type { Request } from "../../core/records/request.ts";
+import { awaitsMerge, changedAtOf, type Request } from "../../core/records/request.ts";
+import type { Refusal } from "../../core/refusal.ts";
 import { checkJob } from "../after-change/schedule.ts";
 import type { Deps } from "../deps.ts";
 import { isTransient } from "../execute/execute.ts";
@@ -26,7 +27,7 @@ export async function advanceAutoUndo(
   if (change?.autoUndo?.state !== "armed") return undefined;
   const now = deps.clock.now();
   const again = { againAt: now + pollIntervalMs };
-  if (change.state === "executing") return again;
+  if (change.state === "executing" || (change.state === "verifying" && awaitsMerge(change))) return again;
   const needless = whyNeedless(change);
   if (needless !== null) return disarm(deps, change, { says: needless, notifies: isKnownWorse(change) });
   const windowEnd = windowEndOf(change, now);
@@ -43,16 +44,20 @@ export async function advanceAutoUndo(
   const refusal =
     now < until ? await requestUndo(handling, change, { why: worse.why, until }) : { message: "Its window has ended." };
   if (refusal === null) return undefined;
-  if ("code" in refusal && isTransient(refusal) && now + pollIntervalMs < until) {
+  if ("code" in refusal && mayPass(refusal) && now + pollIntervalMs < until) {
     if (change.autoUndo.isDelayed !== true) await recordDelay(deps, change);
     return again;
   }
   return disarm(deps, change, { says: `${worse.why} NOT undone: ${refusal.message}`, notifies: true });
 }
 
+/** A Git host or a chart repository may be away for a moment, too. */
+const mayPass = (refusal: Refusal): boolean => isTransient(refusal) || refusal.code === "target-unreachable";
+
 /** A rollout that outlasts its time, or a bot that was down, does not move the window. */
-function windowEndOf({ plan, execution, endedAt }: Request, now: number): number {
-  const latest = (execution?.startedAt ?? 0) + plan.verifyWithinMs;
+function windowEndOf(change: Request, now: number): number {
+  const { plan, endedAt } = change;
+  const latest = (changedAtOf(change) ?? 0) + plan.verifyWithinMs;
   return Math.min(endedAt ?? now, latest) + (plan.undoIfWorse?.windowMs ?? 0);
 }
 

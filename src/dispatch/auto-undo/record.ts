@@ -6,7 +6,7 @@ import type { Person } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { AutoUndo } from "../../core/records/auto-undo.ts";
 import { changedObjects } from "../../core/records/plan.ts";
-import { approvingUsers, isOver, type Request } from "../../core/records/request.ts";
+import { approvingUsers, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 import { requestEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
@@ -90,18 +90,21 @@ export async function syncAutoUndo(deps: Deps, tx: Tx, undo: Request): Promise<v
   const change = isHeld || isOver(undo) ? await tx.requests.get(undo.undoes.request) : null;
   const state = change?.autoUndo?.state;
   if (change === null || (state !== "requested" && (state !== "held" || isHeld))) return;
-  const autoUndo = { by: undo.id, ...standingOf(undo, undo.undoes.why) };
+  const autoUndo = { by: undo.id, ...outcomeOf(undo, undo.undoes.why) };
   // The undo's card has told the requester, in the same channel.
   const isTold =
     undo.state === "done" && undo.card.channelId === change.card.channelId && approvingUsers(change).length === 0;
   await recordAutoUndo(deps, tx, change, { autoUndo, notifies: !isTold });
 }
 
-function standingOf({ id, state, says, execution }: Request, why: string): Pick<Later, "state" | "says"> {
+function outcomeOf(undo: Request, why: string): Pick<Later, "state" | "says"> {
+  const { id, state, says, execution } = undo;
   if (state === "approved") return { state: "held", says: `${why} The undo ${id} is on hold: ${says}` };
   if (state === "done") return { state: "undone", says: `${why} Undone and verified by ${id}.` };
   if (state === "expired")
     return { state: "not-undone", says: `${why} NOT undone: the undo ${id} was on hold until its window ended.` };
   if (execution === null) return { state: "not-undone", says: `${why} NOT undone by ${id}: ${says}` };
+  const isWithdrawn = isUnmerged(undo) && typeof execution.commit?.sentAt !== "number";
+  if (isWithdrawn) return { state: "not-undone", says: `${why} NOT undone: the undo ${id} is withdrawn. ${says}` };
   return { state: "not-undone", says: `${why} The undo ${id} began, and is not confirmed: ${says}` };
 }

@@ -14,6 +14,7 @@ import { invokeAgain } from "../parse/invoke-again.ts";
 import { preparePlan } from "../plan/prepare.ts";
 import { questionAbout } from "../plan/question.ts";
 import { createRequest } from "../request/create.ts";
+import { checkAsApproved, notAsApproved } from "./as-approved.ts";
 import { checkUnchanged, checkUndoFits } from "./check.ts";
 import { recordAutoUndo } from "./record.ts";
 
@@ -32,16 +33,18 @@ export async function requestUndo(
   if (isRefusal(acting)) return acting;
   const { requester: person, clusters } = acting;
   if (isRefusal(person)) return person;
-  const left = { ...autoUndo.left, since: changedAtOf(change) ?? change.createdAt };
+  const left = { ...(change.afterChange?.left ?? autoUndo.left), since: changedAtOf(change) ?? change.createdAt };
   const live = await checkUnchanged(clusters, change.plan, left);
-  const invoked = isRefusal(live) ? live : await invokeAgain(clusters, action, planned);
+  if (isRefusal(live)) return live.code === "stale-object" && awaitsSync(change) ? notSyncedYet : live;
+  const invoked = await invokeAgain(clusters, action, planned);
   if (isRefusal(invoked)) return invoked;
   const [now, requestId] = [deps.clock.now(), newRequestId(deps.random)];
-  const commandContext = { ...commandContextOfRequest(change, person), requestedAt: now, requestId };
+  const owner = planned.byOwner?.owner ?? "cluster";
+  const commandContext = { ...commandContextOfRequest(change, person), requestedAt: now, requestId, owner } as const;
   const ports = handling.portsFor(person, action);
   const plan = await preparePlan(deps, ports, { action, args: invoked.args, commandContext, digestKey });
   if (isRefusal(plan)) return plan;
-  const unfit = plan.digest === planned.digest ? await checkUndoFits(clusters, plan, left) : notAsApproved;
+  const unfit = (await checkAsApproved(ports, change, plan)) ?? (await checkUndoFits(clusters, plan, left));
   if (unfit !== null) return unfit;
   const about = await questionAbout(deps, invoked, plan, { person, now, dryRun: false, reason });
   const question = await withIncidents(deps, about, requestedIn(change));
@@ -81,4 +84,7 @@ export async function requestUndo(
   return isRefusal(made) ? made : null;
 }
 
-const notAsApproved = refuse("plan-drifted", "The undo would now do something else than was approved.", "");
+const awaitsSync = ({ state, execution }: Request): boolean =>
+  state === "verifying" && execution?.commit !== undefined && execution.commit.isSynced !== true;
+
+const notSyncedYet = refuse("busy", "The workload is not as the commit leaves it.", "");

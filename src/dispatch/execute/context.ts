@@ -8,7 +8,7 @@ import type { Plan } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
-import { checkStillWorse, checkUndoFits } from "../auto-undo/check.ts";
+import { checkUndoAgain } from "../auto-undo/as-approved.ts";
 import { checkSamePerson, requesterOf } from "../decide/requester.ts";
 import type { ExecutionContext, ExecutionDeps } from "../handling.ts";
 import { verbOf } from "../hooks.ts";
@@ -82,10 +82,7 @@ export async function planAgain(acting: ExecutionContext, request: Request): Pro
     },
     digestKey: request.digestKey,
   });
-  if (request.undoes === undefined) return plan;
-  // After the plan, so that a change in between is either seen here or fails the plan's guard.
-  const unfit = await checkUndoFits(acting.clusters, request.plan, request.undoes.left);
-  return unfit ?? checkStillWorse(await deps.store.requests.get(request.undoes.request)) ?? plan;
+  return checkUndoAgain({ store: deps.store, ports, clusters: acting.clusters }, request, plan);
 }
 
 /** Returns why nothing more may be sent for this request, or null. Called before each unsent change. */

@@ -6,7 +6,7 @@ import { newNonce, type RequestId } from "../../core/ids.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import { changedObjects, changesOnlySettings, markedAsInDrill, withTypedAs } from "../../core/records/plan.ts";
-import { activeBreakGlassUse, type Request } from "../../core/records/request.ts";
+import { activeBreakGlassUse, isUnmerged, type Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { signInAgainHint } from "../../core/sign-in-again.ts";
 import { requestEvent } from "../audit-events.ts";
@@ -112,7 +112,9 @@ async function later(deps: Deps, request: Request, says: string): Promise<JobOut
 
 /** Verbs that stop a release end the watching of an earlier result on the same object. */
 export async function interrupt(executing: ExecutionDeps, request: Request): Promise<void> {
-  if (request.undoes !== undefined) return supersedeWatchers(executing, request, [request.undoes.request]);
+  // Until the pull request of an undo is merged, its change is still watched: the harm may end.
+  if (request.undoes !== undefined)
+    return supersedeWatchers(executing, request, isUnmerged(request) ? [] : [request.undoes.request]);
   const { verb } = request.plan.typedAs ?? request.invocation;
   if (executing.deps.verbs.get(verb)?.stops !== true) return;
   for (const key of changedObjects(request.plan.changes).map(fullName)) {

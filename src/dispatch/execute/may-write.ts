@@ -6,6 +6,7 @@ import { haltedRefusal } from "../../approvals/lifecycle/messages.ts";
 import { changesOnlySettings, runbookChangeIn } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
+import { checkUndoInTime } from "../auto-undo/check.ts";
 import { type FreezeOptions, policyWithFreezes } from "../decide/decide-now.ts";
 import { requesterOf } from "../decide/requester.ts";
 import type { Deps } from "../deps.ts";
@@ -22,7 +23,10 @@ export async function checkMayWrite(deps: Deps, request: Request, how: FreezeOpt
   if (changesOnlySettings(request.plan)) return null;
   const halted = await haltFor(deps.store, request.requester);
   if (halted !== null) return haltedRefusal(haltKindOf(halted));
-  const over = (await checkStepNotOver(deps, request)) ?? (await checkTimeNotOver(deps, request));
+  const over =
+    (await checkStepNotOver(deps, request)) ??
+    (await checkTimeNotOver(deps, request)) ??
+    checkUndoInTime(request, deps.clock.now());
   if (over !== null) return over;
   return how.throughFreezes === true ? null : frozenNow(deps, request);
 }

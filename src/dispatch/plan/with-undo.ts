@@ -2,20 +2,17 @@
 // restore something bad.
 
 import { digestOf } from "../../core/json/digest.ts";
-import { mapAt, numberAt } from "../../core/json/json.ts";
-import { exactName, fullName, type KubeObject, type ObjectRef } from "../../core/kube/kube.ts";
-import type { Clusters } from "../../core/ports/clusters.ts";
+import { exactName, fullName } from "../../core/kube/kube.ts";
 import type { Ports } from "../../core/ports/index.ts";
-import type { WorkloadState } from "../../core/records/auto-undo.ts";
+import type { PlannedUndo } from "../../core/records/auto-undo.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
-import { objectChanges, type Plan } from "../../core/records/plan.ts";
+import { allObjectChanges, type Goal, objectChanges, type Plan } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { knownBadUndo, noExactUndo } from "../../core/verbs/undo-if-worse.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
-import { crashReasonOf, runningPodsOf } from "../../kubernetes/live/crashing-pods.ts";
-import { clusterOf, readLive } from "../../kubernetes/live/live.ts";
-import { rolloutStatus } from "../../kubernetes/rollout-status.ts";
-import { workloadStateOf } from "../../kubernetes/workload-state.ts";
+import { clustersAfter, stateAfter } from "../auto-undo/after.ts";
+import { undoByOwner } from "../auto-undo/by-owner.ts";
+import { checkRestorable } from "../auto-undo/restorable.ts";
 import type { Deps } from "../deps.ts";
 import { invokeAgain } from "../parse/invoke-again.ts";
 import type { PlanInput } from "./plan-input.ts";
@@ -32,37 +29,64 @@ export async function withUndo(planning: UndoPlanning, input: PlanInput, plan: P
   const { config, effects, ports } = planning;
   const { enabled, windowMs } = config.afterChange;
   if (!enabled) return noExactUndo("The check after a change is switched off (afterChange.enabled).");
-  const [change] = objectChanges(plan.changes);
+  const change = editedIn(plan);
   const obstacle = obstacleOf(plan);
   if (obstacle !== null || change === undefined || plan.undo.kind === "none") return noExactUndo(obstacle ?? "");
-  const unfit = (await checkNotHeld(ports, change.object)) ?? (await checkHealthy(ports.clusters, plan, change.object));
+  const unfit = await checkRestorable(ports, change.object, goalsFor(plan));
   if (unfit !== null) return unfit;
   const { verb, args: given } = plan.undo.invocation;
-  const args = { ...given, target: exactName(change.object) };
-  const clusters = afterChange(ports.clusters, change);
-  const invoked = await invokeAgain(clusters, input.action, { verb, args });
-  const { approved: _, ...commandContext } = input.commandContext;
-  const undo = isRefusal(invoked)
+  const invocation = { verb, args: { ...given, target: exactName(change.object) } };
+  const isDirect = plan.changes[0] === change;
+  const clusters = clustersAfter(ports.clusters, change);
+  const invoked = await invokeAgain(clusters, input.action, invocation);
+  const { approved: _, ...typed } = input.commandContext;
+  // An owner's undo is first planned as a direct one, for what the verb says about it. That call is never sent.
+  const commandContext = { ...typed, owner: "cluster", ...(!isDirect && { isAhead: true }) } as const;
+  const direct = isRefusal(invoked)
     ? invoked
     : await planning.plan({ ...ports, clusters }, { ...input, args: invoked.args, commandContext });
-  if (isRefusal(undo)) return { ...undo, message: `Its undo would be refused: ${undo.message}` };
-  const bad = undo.risks.find(({ kind }) => kind === "bad-revision");
+  if (isRefusal(direct)) return { ...direct, message: `Its undo would be refused: ${direct.message}` };
+  const bad = direct.risks.find(({ kind }) => kind === "bad-revision");
   if (bad !== undefined) return knownBadUndo(change.object, bad.says);
-  const inexact = obstacleOf(undo) ?? (isInverse(change, undo) ? null : "The undo would not restore the same fields.");
+  const inexact = obstacleOf(direct);
   if (inexact !== null) return noExactUndo(inexact);
-  const left = await stateAfter(clusters, change);
+  const undo = isDirect
+    ? asDirectUndo(change, direct)
+    : await undoByOwner(ports, { plan, change, direct, invocation, windowMs });
+  if (isRefusal(undo)) return undo;
+  const left = await stateAfter(ports.clusters, change, isDirect ? "direct" : "owner");
   if (isRefusal(left)) return left;
-  const questions = undoQuestions({ clusters, effects }, { action: input.action, invocation: { verb, args } }, undo);
+  const { title, digest, risks } = undo.plan;
+  const questions = undoQuestions({ clusters, effects }, { action: input.action, invocation }, undo.plan);
+  const byOwner = undo.byOwner && { byOwner: undo.byOwner };
   return {
     ...plan,
-    undoIfWorse: { verb, args, title: undo.title, digest: undo.digest, risks: undo.risks, questions, windowMs, left },
-    digest: digestOf({ change: plan.digest, undoIfWorse: undo.digest, windowMs }),
+    undoIfWorse: { ...invocation, title, digest, ...byOwner, risks, questions, windowMs, left },
+    digest: digestOf({ change: plan.digest, undoIfWorse: digest, windowMs }),
   };
 }
 
-function obstacleOf({ verb, changes, goals, undo, risks, end, followUp }: Plan): string | null {
+/** The change of the object that the verb edits. An owner may change others with it. */
+function editedIn({ changes, edits }: Plan): PreviewedChange | undefined {
+  const all = allObjectChanges(changes);
+  return objectChanges(changes)[0] ?? all.find(({ object }) => edits && fullName(object) === fullName(edits.object));
+}
+
+/** Without an owner's own goals, and those for its other objects. */
+function goalsFor(plan: Plan): readonly Goal[] {
+  const change = editedIn(plan);
+  if (change === undefined || plan.changes[0] === change) return plan.goals;
+  return plan.goals
+    .flatMap((goal) => ("afterwards" in goal ? goal.afterwards : [goal]))
+    .filter((goal) => "object" in goal && fullName(goal.object) === fullName(change.object));
+}
+
+function obstacleOf(plan: Plan): string | null {
+  const { verb, changes, undo, risks, end, followUp, edits } = plan;
   if (changes.length !== 1 || end !== undefined || followUp !== null) return "It is more than one change.";
-  if (changes[0]?.kind === "commit") return "It is a commit, and its undo would be another.";
+  if (edits?.differsInCluster === true)
+    return "Its owner has another value than the cluster, so the undo would not restore what runs now.";
+  const goals = goalsFor(plan);
   if (goals.some(({ kind }) => kind === "status"))
     return "An Argo Rollout runs these pods, and goes back by its own analysis or by `abort`.";
   if (undo.kind === "none" || undo.invocation.verb !== verb) return "No single command undoes it.";
@@ -71,81 +95,11 @@ function obstacleOf({ verb, changes, goals, undo, risks, end, followUp }: Plan):
   return risks.some(({ kind }) => kind === "autoscaler-owns") ? "An autoscaler sets these replicas." : null;
 }
 
-/** The undo would bring back the temporary value, and nothing would end it. */
-async function checkNotHeld({ pastChanges }: Ports, object: ObjectRef): Promise<Refusal | null> {
-  const isHeld = (await pastChanges.held()).some((one) => fullName(one.object) === fullName(object));
-  return isHeld ? noExactUndo(`A temporary change of ${object.name} is not over yet.`) : null;
-}
-
-/** What runs now is what the undo restores. */
-async function checkHealthy(clusters: Clusters, { goals }: Plan, object: ObjectRef): Promise<Refusal | null> {
-  const cluster = clusterOf(clusters, object.cluster);
-  if (isRefusal(cluster)) return cluster;
-  const live = await readLive(clusters, object);
-  if (isRefusal(live)) return live;
-  const pods = await runningPodsOf(cluster, live);
-  if (isRefusal(pods)) return noExactUndo(`The bot can't see the pods. ${pods.message}`);
-  const crash = pods.map(crashReasonOf).find((reason) => reason !== null);
-  if (crash !== undefined) return knownBadUndo(object, `Its pods fail now (${crash}).`);
-  const status = rolloutStatus(live.object);
-  if (status.kind === "failed") return knownBadUndo(object, "Its last rollout failed.");
-  if (goals.some(({ kind }) => kind === "replicas")) return null;
-  if (status.kind === "progressing" && isBetweenRevisions(live.object))
-    return noExactUndo("Its last rollout has not ended, so the present revision is not known to work.");
-  const ready = numberAt(live.object, numberAt(live.object, 0, "status", "numberReady"), "status", "readyReplicas");
-  if (ready > 0) return null;
-  return pods.length === 0
-    ? noExactUndo("It has no pods, so the bot can't see whether it gets worse.")
-    : knownBadUndo(object, "None of its pods is ready.");
-}
-
-/** A rollout is also "progressing" while an autoscaler adds a pod. */
-function isBetweenRevisions(object: KubeObject): boolean {
-  const count = (name: string): number => numberAt(object, 0, "status", name);
-  if (count("observedGeneration") < numberAt(object, 0, "metadata", "generation")) return true;
-  return (
-    count("updatedReplicas") + count("updatedNumberScheduled") < count("replicas") + count("currentNumberScheduled")
-  );
-}
-
-/** The clusters with the object as the change will leave it. Dry runs still go to the real one, with the requester's rights. */
-function afterChange(clusters: Clusters, { object, after }: PreviewedChange): Clusters {
-  const spec = mapAt(after, "spec");
-  const isScale = after?.kind === "Scale";
-  const changed = (live: KubeObject | null | Refusal, isIt: boolean): KubeObject | null | Refusal => {
-    if (!isIt || live === null || isRefusal(live)) return live;
-    const isOfScale = isScale && live.kind !== "Scale";
-    return { ...live, spec: isOfScale ? { ...mapAt(live, "spec"), replicas: numberAt(spec, 0, "replicas") } : spec };
-  };
-  return {
-    ...clusters,
-    get(name) {
-      const cluster = clusters.get(name);
-      if (cluster === null) return null;
-      return {
-        ...cluster,
-        read: async (ref) => changed(await cluster.read(ref), fullName(ref) === fullName(object)),
-        readSub: async (ref, sub) =>
-          changed(await cluster.readSub(ref, sub), isScale && fullName(ref) === fullName(object)),
-      };
-    },
-  };
-}
-
-async function stateAfter(changed: Clusters, { object, after }: PreviewedChange): Promise<WorkloadState | Refusal> {
-  if (after !== null && after.kind !== "Scale") {
-    // The controller counts the new template as the next revision.
-    const state = workloadStateOf(after);
-    return { ...state, revision: state.revision + 1 };
-  }
-  const live = await readLive(changed, object);
-  return isRefusal(live) ? live : workloadStateOf(live.object);
-}
-
-function isInverse(change: PreviewedChange, undo: Plan): boolean {
-  const [back] = objectChanges(undo.changes);
-  if (back?.object.uid !== change.object.uid) return false;
-  const fields = (from: KubeObject | null, to: KubeObject | null): string =>
+function asDirectUndo(change: PreviewedChange, plan: Plan): (Pick<PlannedUndo, "byOwner"> & { plan: Plan }) | Refusal {
+  const [back] = objectChanges(plan.changes);
+  const fields = (from: PreviewedChange["before"], to: PreviewedChange["after"]): string =>
     digestOf(fieldDifferences(from, to).map(({ path, before, after }) => [path, before ?? null, after ?? null]));
-  return fields(change.after, change.before) === fields(back.before, back.after);
+  const isInverse =
+    back?.object.uid === change.object.uid && fields(change.after, change.before) === fields(back.before, back.after);
+  return isInverse ? { plan } : noExactUndo("The undo would not restore the same fields.");
 }

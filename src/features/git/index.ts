@@ -1,5 +1,6 @@
 // Makes a change by a commit where an app takes the object from a configured repository.
 
+import type { CommitUndos } from "../../core/ports/commit-undos.ts";
 import type { Owner } from "../../core/ports/owner.ts";
 import type { Feature } from "../../dispatch/feature.ts";
 import { checkOwnRight } from "./plan/own-right.ts";
@@ -11,7 +12,12 @@ export const gitFeature: Feature = {
     // The planner is loaded only where a repository is configured.
     const gitOwner: Owner = async (input) =>
       deps.systems.repositories().length === 0 ? null : (await import("./plan/route.ts")).routeViaGit(deps, input);
-    return () => ({ gitOwner });
+    const checks = async () => (await import("./undo/checks.ts")).commitUndos(deps.systems.repositories());
+    const commitUndos: CommitUndos = {
+      checkPossible: async (...given) => (await checks()).checkPossible(...given),
+      checkUntouched: async (...given) => (await checks()).checkUntouched(...given),
+    };
+    return () => ({ gitOwner, commitUndos });
   },
   checkStart: checkOwnRight,
   changes: { commit: async (...step) => (await import("./run/commit.ts")).makeCommit(...step) },

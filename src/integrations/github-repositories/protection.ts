@@ -38,7 +38,9 @@ export async function protectionOf(calls: Calls, branch: string): Promise<Protec
     hasMergeQueue: types.includes("merge_queue"),
     mergeObstacle:
       rules.map(mergeObstacleIn).find((one) => one !== null) ??
-      (isClassic ? "the branch has a classic protection rule, and only an admin can read whether it requires a review" : null),
+      (isClassic
+        ? "the branch has a classic protection rule, and only an admin can read whether it requires a review"
+        : null),
     methods: methods
       .filter((method) => method !== "merge" || !types.includes("required_linear_history"))
       .filter((method) => limits.every((allowed) => allowed.length === 0 || allowed.includes(method))),

@@ -50,7 +50,9 @@ export function gitlabHost(connection: Connection): Host {
 }
 
 const accessLevelIn = (project: Json): number =>
-  Math.max(...["project_access", "group_access"].map((key) => numberAt(project, 0, "permissions", key, "access_level")));
+  Math.max(
+    ...["project_access", "group_access"].map((key) => numberAt(project, 0, "permissions", key, "access_level")),
+  );
 
 function commitOf(commit: Json): CommitInfo {
   return {

@@ -109,6 +109,26 @@ test("an undo waits while its change is being written, or shows no harm", async 
   assert.equal(await lookAt(checked({ kind: "unknown" })), "waits, armed");
 });
 
+test("an undo waits while the pull request of its change does, and ends with it", async () => {
+  assert.equal(await lookAt({ state: "verifying", endedAt: null, ...withStep("proposed") }), "waits, armed");
+  assert.match(await lookAt({ state: "failed", ...withStep("proposed") }), /^ends, not-undone: .*not known to be/);
+});
+
+test("the workload is compared with how it was to be left at the merge, and not at the claim", async () => {
+  const atClaim = { autoUndo: { state: "armed", left: { ...left, revision: -1 } } } as const;
+  assert.match(await lookAt(atClaim), /NOT undone: Somebody has changed/);
+  assert.match(await lookAt({ ...atClaim, ...checked({}, { left }) }), /^ends, requested/);
+});
+
+test("an undo waits for the sync of its change, and for a Git host that is away", async () => {
+  const execution = { ...withStep("written").execution, commit: {} } as Request["execution"];
+  const live = { ...workload, spec: { replicas: 3, paused: true } };
+  assert.equal(await lookAt({ state: "verifying", endedAt: null, execution }, { live }), "waits, armed");
+  const { world, look } = await armed();
+  world.observe = async () => refuse("target-unreachable", "The host did not answer.", "");
+  assert.equal(await look(), "waits, armed");
+});
+
 test("mixed evidence sets off no undo, and a failed rollout only once a check has found its own pods at fault", async () => {
   assert.equal(await lookAt(checked({ kind: "mixed" })), "waits, armed");
   assert.equal(await lookAt({ state: "failed", ...checked({ kind: "mixed" }) }), "waits, armed");

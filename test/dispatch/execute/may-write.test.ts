@@ -99,3 +99,11 @@ test("a freeze that is over does not hold up a requester who can't be looked up"
   const deps = depsWith({}, { ...freezeOf("shop"), clock, people: peopleWithout("asker") });
   assert.equal(await checkMayWrite(deps, request), null);
 });
+
+test("the commit of an automatic undo is not sent or merged after its window, but one that has landed is synced", async () => {
+  const undo = (until: number, commit: object) =>
+    ({ ...withPlan({ changes: [{ kind: "commit" }] }), undoes: { until }, execution: { commit } }) as Request;
+  assert.equal(await checkMayWrite(depsWith({}), undo(start + minute, {})), null);
+  assert.equal(codeOf(await checkMayWrite(depsWith({}), undo(start, {}))), "expired");
+  assert.equal(await checkMayWrite(depsWith({}), undo(start, { landed: {} })), null);
+});

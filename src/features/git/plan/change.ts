@@ -13,6 +13,7 @@ import { fieldDifferences } from "../../../kubernetes/diff.ts";
 import { isArgo, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { isRemote } from "../../../kubernetes/gitops/inventory.ts";
 import type { AppRender, Located } from "../locate/wanted.ts";
+import { hashRenderedParts } from "../undo/rendered.ts";
 import type { App } from "./apps.ts";
 import { fingerprintOf } from "./fingerprint.ts";
 import type { Branch } from "./follows.ts";
@@ -89,6 +90,7 @@ export async function changeOf(
     // The verb's call says which right the same change takes in the cluster.
     objects: [{ ...typed, call: { ...direct.call, body: null } }, ...objects.filter((one) => one !== typed)],
     waiting: { commits: [...new Map(commits.flat().map((one) => [one.id, one])).values()], objects: waiting },
+    rendered: hashRenderedParts(renders, digestKey),
   };
 }
 

@@ -8,7 +8,7 @@ import type { Deps } from "../../../dispatch/deps.ts";
 
 export async function checkOwnRight(deps: Deps, request: Request): Promise<Refusal | null> {
   const commit = commitIn(request.plan.changes);
-  if (commit === undefined || (request.requirement !== null && activeBreakGlassUse(request) === null)) return null;
+  if (commit === undefined || isApprovedByVotes(request)) return null;
   const person = await requesterOf(deps, request);
   if (isRefusal(person)) return person;
   const clusters = deps.clusters.as({ kind: "person", person, role: null });
@@ -24,6 +24,13 @@ export async function checkOwnRight(deps: Deps, request: Request): Promise<Refus
     );
   }
   return null;
+}
+
+/** The votes for a change count for its automatic undo. */
+function isApprovedByVotes(request: Request): boolean {
+  const { undoes, requirement } = request;
+  if (undoes !== undefined) return undoes.met !== null && undoes.isByBreakGlass !== true;
+  return requirement !== null && activeBreakGlassUse(request) === null;
 }
 
 const noCluster = (name: string): Refusal =>

@@ -15,6 +15,7 @@ import type { ExecutionContext } from "../../../dispatch/handling.ts";
 import { endEarly } from "../../../dispatch/temporary/record.ts";
 import { appTitle, isArgo, syncsByItself } from "../../../kubernetes/gitops/app.ts";
 import { checkRendered } from "../plan/check-rendered.ts";
+import { checkUndoMaySync } from "../undo/checks.ts";
 import { formatDifference } from "./live-values.ts";
 import { appReader, type ReadApp, type SeenApp } from "./read-app.ts";
 import { record, showWait } from "./record.ts";
@@ -130,7 +131,9 @@ async function syncIfAllowed(following: Following, request: Request, app: SeenAp
   if (!rendered.has(spec)) return checkOnce(following, request, spec);
   refreshIdentities(deps, request);
   const acting = await actAs(following.acting, request);
-  return isRefusal(acting) ? acting : ((await checkStillAllowed(deps, request)) ?? syncToCommit(acting, run, app));
+  if (isRefusal(acting)) return acting;
+  const refusal = (await checkStillAllowed(deps, request)) ?? (await checkUndoMaySync(acting.clusters, request));
+  return refusal ?? syncToCommit(acting, run, app);
 }
 
 async function checkOnce(

@@ -97,7 +97,8 @@ async function openPullRequest(run: Run, step: CommitStep): Promise<CommitOutcom
   });
   if (called.kind !== "done") return stop(run, called);
   const { number, url } = called.value;
-  const mergeBy = deps.clock.now() + repository.settings.mergeWithinMs;
+  const { undoes } = await storedRequest(run);
+  const mergeBy = Math.min(deps.clock.now() + repository.settings.mergeWithinMs, undoes?.until ?? Infinity);
   return stepped(run, {
     event: { code: "pull-request.opened", says: `Opened pull request #${number} into ${base}.` },
     step: "proposed",

@@ -4,6 +4,7 @@ import { rolloutBlocker } from "../../../changes/drafts/rollout.ts";
 import type { GoalOutcome } from "../../../core/ports/clusters.ts";
 import { awaitsMerge } from "../../../core/records/request.ts";
 import { isRefusal } from "../../../core/refusal.ts";
+import { interrupt } from "../../../dispatch/execute/execute.ts";
 import type { FeatureGoals, GoalWatcher } from "../../../dispatch/feature.ts";
 import { awaitMerge } from "./await-merge.ts";
 import { awaitSync } from "./await-sync.ts";
@@ -19,6 +20,7 @@ export const followCommit: GoalWatcher<FeatureGoals["commit"]> = async (acting, 
   const step = merged.execution?.steps.find(({ index }) => index === run.index);
   if (step?.state === "changed") return { kind: "failed", says: step.says };
   if (signal.aborted) return { kind: "aborted", says: merged.says };
+  if (merged.undoes !== undefined) await interrupt(acting, merged);
   goal.startTimer();
   if (awaitsMerge(request) && merged.afterChange !== undefined) acting.checks.start(merged, signal);
   const unsynced = await awaitSync(acting, run, signal);

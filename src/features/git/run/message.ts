@@ -27,6 +27,7 @@ export function commitTextOf(request: Request): CommitText {
     `Requested-by: ${inert(formatRequester(requester), 100)}`,
     ...approvers.map(({ voter }) => `Approved-by: ${inert(voter.name, 100)}`),
     ...(glass === null ? [] : [`Break-glass-by: ${inert(glass.by.name, 100)}`]),
+    ...(request.undoes === undefined ? [] : [`Automatic-undo-of: ${request.undoes.request}`]),
     trailerOf(id),
   ];
   return textOf(inert(plan.title, 200), [

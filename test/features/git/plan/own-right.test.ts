@@ -46,3 +46,10 @@ test("a commit that skips its approval by break-glass needs the person's own rig
   const more = { brokenGlass: { version: 1, digest: "d", voidedAt: null } };
   assert.equal((await check(answering(forbidden), { requirement: {}, more }))?.code, "cluster-forbids");
 });
+
+test("an automatic undo needs the person's own right only where nobody approved its change", async () => {
+  const undoing = (undoes: object) => check(answering(forbidden), { more: { undoes } });
+  assert.equal(await undoing({ met: {} }), null);
+  for (const undoes of [{ met: null }, { met: {}, isByBreakGlass: true }])
+    assert.equal((await undoing(undoes))?.code, "cluster-forbids");
+});

@@ -49,6 +49,7 @@ export function memoryHost(git: FakeRepository): MemoryHost {
     },
     readFile: async (commit, path) => git.read(commit, path),
     commitsBetween: async (from, to) => ({ commits: git.between(from, to), isComplete: true }),
+    mergeObstacle: async () => null,
     async commit({ branch, parent, message, files }) {
       const changes = Object.fromEntries(files.map(({ path, after }) => [path, after]));
       const commit = git.store([parent], changes, { message });

@@ -1,0 +1,97 @@
+// Inverts a change that an owner makes, and says to which parts of it an approved undo is bound.
+
+import { type Digest, digestOf } from "../core/json/digest.ts";
+import type { Json } from "../core/json/json.ts";
+import { fullName } from "../core/kube/kube.ts";
+import type { CommitChange } from "../core/records/git.ts";
+import type { PreviewedChange } from "../core/records/object-change.ts";
+import { allObjectChanges, type Invocation, type PlannedChange } from "../core/records/plan.ts";
+import { visible } from "../core/text/visible.ts";
+import { commitSummary } from "./commit.ts";
+import { approvedFields } from "./object-content.ts";
+import { objectLines } from "./release.ts";
+
+export interface Inverse {
+  /** For the policy and the risks. It is never run: the owner plans the undo when it is due. */
+  readonly change: CommitChange;
+  readonly owner: "git" | "helm";
+  /** For the undo's title: "by pull request". */
+  readonly by: string;
+  /** What approvers read about it. */
+  readonly lines: readonly string[];
+}
+
+/** Returns a sentence that says why, where the change has no exact inverse. */
+export function invertChange(change: PlannedChange): Inverse | string {
+  if (change.kind !== "commit" || change.rendered === undefined) return "Its owner has no exact undo for it.";
+  if (change.waiting.objects.length > 0)
+    return "Its sync also deploys what waits in Git, and the undo would leave that.";
+  const lasting = change.objects.find(
+    ({ operation, object }) => operation !== "update" || object.kind.kind === "Secret",
+  );
+  if (lasting !== undefined) return `It also writes ${fullName(lasting.object)}, which the bot can't restore exactly.`;
+  const { before, after, hooks } = change.rendered;
+  const objects = change.objects.map((one) => ({ ...one, before: one.after, after: one.before }));
+  const synced = change.apps.filter(({ isSyncedByBot }) => isSyncedByBot).map(({ app }) => app.name);
+  const summary = commitSummary(change);
+  return {
+    change: { ...change, objects, rendered: { before: after, after: before, hooks } },
+    owner: "git",
+    by: change.delivery === "commit" ? "by commit" : "by pull request",
+    lines: [
+      `${summary.kind === "lines" ? summary.title : ""}: ${visible(change.files.map(({ path }) => path).join(", "))}`,
+      ...synced.map((name) => `sync ${name}, only if that deploys nothing else`),
+      ...hooks.names.map((name) => visible(`hook ${name} runs again`)),
+      ...objects.flatMap(objectLines),
+    ],
+  };
+}
+
+/** The parts of an undo by an owner, each under the sentence that says that it is no longer as approved. */
+function boundParts(change: PlannedChange): readonly (readonly [string, Json])[] {
+  const objects = allObjectChanges([change])
+    .map(objectPart)
+    .sort((a, b) => a.name.localeCompare(b.name));
+  return [
+    ["The workload's owner has changed since.", change.kind],
+    ...(change.kind === "commit" ? commitParts(change) : []),
+    ["The undo would now change other fields or objects than was approved.", objects],
+  ];
+}
+
+const objectPart = (one: PreviewedChange) => ({
+  name: fullName(one.object),
+  uid: one.object.uid,
+  fields: approvedFields(one),
+});
+
+/** Not all that the apps render: an app that syncs by itself deploys other people's commits with or without the undo. */
+function commitParts(change: CommitChange): readonly (readonly [string, Json])[] {
+  const { system, identity, repository, branch, delivery, rendered, waiting } = change;
+  const apps = change.apps.map(({ app, isSyncedByBot }) => [fullName(app), app.uid, isSyncedByBot]);
+  return [
+    ["The repository or the app has changed since.", { system, identity, repository, branch, delivery, apps }],
+    ["Somebody has changed the workload in Git since.", rendered?.before ?? null],
+    ["A hook of the app has changed since.", rendered?.hooks.fingerprint ?? null],
+    [
+      "The undo's sync would also deploy other people's commits.",
+      waiting.objects.map(({ object }) => fullName(object)),
+    ],
+    ["The undo would now change other files than was approved.", change.files.map(({ path }) => path).sort()],
+  ];
+}
+
+/** The same for an inverse and for the change that its owner plans later. The command spells the edits. */
+export const ownedUndoDigest = ({ verb, args }: Invocation, change: PlannedChange): Digest =>
+  digestOf({ verb, args, parts: boundParts(change).map(([, part]) => part) });
+
+/** Says in which way `planned` is not the inverse of `made`, or null. */
+export function differenceFromInverse(made: PlannedChange, planned: PlannedChange): string | null {
+  const inverse = invertChange(made);
+  if (typeof inverse === "string") return inverse;
+  const now = boundParts(planned);
+  const differing = boundParts(inverse.change).find(
+    ([, part], index) => digestOf(part) !== digestOf(now[index]?.[1] ?? null),
+  );
+  return differing?.[0] ?? null;
+}

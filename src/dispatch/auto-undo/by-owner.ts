@@ -1,0 +1,63 @@
+// Plans ahead the undo of a change that the workload's owner makes: the inverse of that change, by the same owner.
+
+import { riskFactsOf } from "../../approvals/risks/risks.ts";
+import { invertChange, ownedUndoDigest } from "../../changes/inverse.ts";
+import { canonicalJson } from "../../core/json/digest.ts";
+import type { Ports } from "../../core/ports/index.ts";
+import type { PlannedUndo } from "../../core/records/auto-undo.ts";
+import { ownerRisks } from "../../core/records/git.ts";
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { type Invocation, objectChanges, type Plan } from "../../core/records/plan.ts";
+import type { Refusal } from "../../core/refusal.ts";
+import { noExactUndo } from "../../core/verbs/undo-if-worse.ts";
+import { fieldDifferences } from "../../kubernetes/diff.ts";
+import { sidesOf } from "../../kubernetes/omitted-zeros.ts";
+
+interface Owned {
+  readonly plan: Plan;
+  /** What `plan` does to the edited workload. */
+  readonly change: PreviewedChange;
+  /** The undo as a direct change, and its command. */
+  readonly direct: Plan;
+  readonly invocation: Invocation;
+  readonly windowMs: number;
+}
+
+export async function undoByOwner(
+  { clusters, commitUndos }: Ports,
+  { plan, change, direct, invocation, windowMs }: Owned,
+): Promise<(Required<Pick<PlannedUndo, "byOwner">> & { readonly plan: Plan }) | Refusal> {
+  const [made] = plan.changes;
+  const inverse = made === undefined ? "It changes nothing." : invertChange(made);
+  if (typeof inverse === "string") return noExactUndo(inverse);
+  if (!restores(change, direct)) return noExactUndo("The undo would not restore the same fields.");
+  if (made?.kind === "commit") {
+    if (commitUndos === undefined) return noExactUndo("Nothing can check the repository for it.");
+    const impossible = await commitUndos.checkPossible(clusters, made, windowMs);
+    if (impossible !== null) return impossible;
+  }
+  const all = [
+    ...direct.risks.filter(({ kind }) => !ownerRisks.includes(kind)),
+    ...riskFactsOf([inverse.change]),
+    // The same hooks run again.
+    ...plan.risks.filter(({ kind }) => kind === "runs-code"),
+  ];
+  const risks = [...new Map(all.map((risk) => [`${risk.kind} ${risk.object} ${risk.says}`, risk])).values()];
+  const digest = ownedUndoDigest(invocation, inverse.change);
+  const alsoDecidedAs = [direct.alsoDecidedAs ?? [], inverse.change.sameAs].flat();
+  return {
+    plan: { ...direct, title: `${direct.title}, ${inverse.by}`, risks, alsoDecidedAs, digest },
+    byOwner: { owner: inverse.owner, lines: inverse.lines },
+  };
+}
+
+/** The owner's change may also set what follows from the edits, such as a label with the version. */
+function restores(change: PreviewedChange, direct: Plan): boolean {
+  const [back] = objectChanges(direct.changes);
+  if (back?.object.uid !== change.object.uid) return false;
+  const fields = (from: PreviewedChange["before"], to: PreviewedChange["after"]): readonly string[] =>
+    fieldDifferences(from, to).map(({ path, before, after }) => canonicalJson([path, before ?? null, after ?? null]));
+  const [made, undone] = [sidesOf(change), sidesOf(back)];
+  const [inverse, wanted] = [fields(made.after, made.before), fields(undone.before, undone.after)];
+  return wanted.length > 0 && wanted.every((field) => inverse.includes(field));
+}

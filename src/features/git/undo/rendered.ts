@@ -1,0 +1,34 @@
+// Hashes the parts of a commit's renders to which its undo is bound: the changed objects, and the hooks of its apps.
+
+import { textAt } from "../../../core/json/json.ts";
+import type { KubeObject } from "../../../core/kube/kube.ts";
+import type { RenderedParts } from "../../../core/records/git.ts";
+import { fingerprintOf } from "../plan/fingerprint.ts";
+
+interface Render {
+  readonly changed: readonly { readonly before: KubeObject; readonly after: KubeObject }[];
+  readonly all: readonly KubeObject[];
+}
+
+export function hashRenderedParts(renders: readonly Render[], key: string): RenderedParts {
+  const changed = renders.flatMap((one) => one.changed);
+  const [before, after] = [changed.map((one) => one.before), changed.map((one) => one.after)];
+  const hooks = renders.flatMap(({ all }) => all.filter((one) => runsInSync(one) && !after.includes(one)));
+  return {
+    before: fingerprintOf(before, key),
+    after: fingerprintOf(after, key),
+    hooks: { names: hooks.map(formatHook).sort(), fingerprint: fingerprintOf(hooks, key) },
+  };
+}
+
+/** Argo CD ignores Helm's hooks for tests and rollbacks. Source: its user guide, "Helm Hooks". */
+function runsInSync(object: KubeObject): boolean {
+  const annotation = (key: string): string => textAt(object, "metadata", "annotations", key);
+  return (
+    /Sync/.test(annotation("argocd.argoproj.io/hook")) ||
+    /(pre|post)-(install|upgrade)/.test(annotation("helm.sh/hook"))
+  );
+}
+
+const formatHook = (hook: KubeObject): string =>
+  `${textAt(hook, "kind")} ${textAt(hook, "metadata", "name") || textAt(hook, "metadata", "generateName")}`;

@@ -1,0 +1,68 @@
+// Tests that the undo of a commit syncs nothing but its own objects, and needs a host that it can ask.
+import assert from "node:assert/strict";
+import { test } from "node:test";
+import { FakeRepository } from "../../../../demo/fakes/system/git/fake-repository.ts";
+import type { JsonObject } from "../../../../src/core/json/json.ts";
+import type { Clusters } from "../../../../src/core/ports/clusters.ts";
+import type { CommitChange } from "../../../../src/core/records/git.ts";
+import { checkUndoMaySync, commitUndos } from "../../../../src/features/git/undo/checks.ts";
+import { workloadStateOf } from "../../../../src/kubernetes/workload-state.ts";
+import { deploymentKind } from "../../../store/samples.ts";
+import { memoryHost } from "../run/memory-host.ts";
+import { appRef, unreachable } from "../run/stage.ts";
+
+const git = new FakeRepository();
+const [host, landed] = [memoryHost(git), git.get("main").id];
+const object = { cluster: "production", kind: deploymentKind, namespace: "shop", name: "web", uid: "u1" };
+const workload = (image: string) => ({ metadata: { uid: "u1" }, spec: { template: { image } } });
+const outOfSync = (kind: string, more = {}) => ({ kind, namespace: "shop", name: "web", status: "OutOfSync", ...more });
+
+const commit = (isSyncedByBot = true) =>
+  ({
+    kind: "commit",
+    identity: host.identity,
+    repository: git.name,
+    branch: "main",
+    delivery: "pullRequest",
+    files: [],
+    apps: [{ app: appRef, isSyncedByBot }],
+    objects: [{ object }],
+    waiting: { objects: [] },
+  }) as unknown as CommitChange;
+
+function clustersWith(resources: readonly JsonObject[], image = "v2"): Clusters {
+  const read = async ({ name }: { name: string }) => (name === "web" ? workload(image) : { status: { resources } });
+  return { get: () => ({ read }) } as never;
+}
+
+const undo = { plan: { changes: [commit()] }, undoes: { left: workloadStateOf(workload("v2")) }, execution: {} };
+const checks = commitUndos([host]);
+
+test("Guarantee (git): The sync of an automatic undo reverts nobody's change of another object", async () => {
+  const drifted = clustersWith([outOfSync("ConfigMap")]);
+  for (const refusal of [
+    await checks.checkPossible(drifted, commit(), 600_000),
+    await checks.checkUntouched(drifted, commit(), landed),
+    await checkUndoMaySync(drifted, undo as never),
+  ])
+    assert.match(refusal?.message ?? "", /would also deploy ConfigMap web/);
+});
+
+test("its own objects, those left to prune, and an app that syncs by itself don't stop an undo", async () => {
+  const own = clustersWith([outOfSync("Deployment"), outOfSync("Service", { requiresPruning: true })]);
+  assert.equal(await checks.checkUntouched(own, commit(), landed), null);
+  assert.equal(await checkUndoMaySync(own, undo as never), null);
+  assert.equal(await checks.checkUntouched(clustersWith([outOfSync("ConfigMap")]), commit(false), landed), null);
+});
+
+test("an undo is not synced over a change of the workload that came after its commit, unlike a typed change", async () => {
+  const changed = clustersWith([], "hot-fix");
+  assert.equal((await checkUndoMaySync(changed, undo as never))?.code, "stale-object");
+  assert.equal(await checkUndoMaySync(changed, { ...undo, undoes: undefined } as never), null);
+});
+
+test("there is no undo where the bot can't read the branch's rules, or the repository is gone", async () => {
+  const silent = commitUndos([{ ...host, mergeObstacle: async () => unreachable }]);
+  assert.match((await silent.checkPossible(clustersWith([]), commit(), 600_000))?.message ?? "", /can't tell whether/);
+  assert.equal((await commitUndos([]).checkUntouched(clustersWith([]), commit(), landed))?.code, "no-such-system");
+});
