@@ -3,17 +3,18 @@
 import { type Digest, digestOf } from "../core/json/digest.ts";
 import type { Json } from "../core/json/json.ts";
 import { fullName } from "../core/kube/kube.ts";
-import type { CommitChange } from "../core/records/git.ts";
+import type { CommitChange, RenderedParts } from "../core/records/git.ts";
+import { type ReleaseChange, revisionAfter } from "../core/records/helm.ts";
 import type { PreviewedChange } from "../core/records/object-change.ts";
 import { allObjectChanges, type Invocation, type PlannedChange } from "../core/records/plan.ts";
 import { visible } from "../core/text/visible.ts";
 import { commitSummary } from "./commit.ts";
 import { approvedFields } from "./object-content.ts";
-import { objectLines } from "./release.ts";
+import { objectLines, releaseView } from "./release.ts";
 
 export interface Inverse {
   /** For the policy and the risks. It is never run: the owner plans the undo when it is due. */
-  readonly change: CommitChange;
+  readonly change: CommitChange | ReleaseChange;
   readonly owner: "git" | "helm";
   /** For the undo's title: "by pull request". */
   readonly by: string;
@@ -23,14 +24,26 @@ export interface Inverse {
 
 /** Returns a sentence that says why, where the change has no exact inverse. */
 export function invertChange(change: PlannedChange): Inverse | string {
-  if (change.kind !== "commit" || change.rendered === undefined) return "Its owner has no exact undo for it.";
+  if (change.kind === "commit" && change.rendered !== undefined) return invertCommit(change, change.rendered);
+  if (change.kind === "release" && change.inverse !== undefined) return invertUpgrade(change, change.inverse);
+  return "Its owner has no exact undo for it.";
+}
+
+/** Helm has rendered `inverse` ahead, but on the present revision. */
+function invertUpgrade(change: ReleaseChange, inverse: ReleaseChange): Inverse {
+  const from = { revision: revisionAfter(change), uid: "" };
+  const title = `Helm release ${change.name}, only while it is at revision ${from.revision}`;
+  const lines = [visible(title), ...releaseView(inverse).lines()];
+  return { change: { ...inverse, from }, owner: "helm", by: "by helm upgrade", lines };
+}
+
+function invertCommit(change: CommitChange, { before, after, hooks }: RenderedParts): Inverse | string {
   if (change.waiting.objects.length > 0)
     return "Its sync also deploys what waits in Git, and the undo would leave that.";
   const lasting = change.objects.find(
     ({ operation, object }) => operation !== "update" || object.kind.kind === "Secret",
   );
   if (lasting !== undefined) return `It also writes ${fullName(lasting.object)}, which the bot can't restore exactly.`;
-  const { before, after, hooks } = change.rendered;
   const objects = change.objects.map((one) => ({ ...one, before: one.after, after: one.before }));
   const synced = change.apps.filter(({ isSyncedByBot }) => isSyncedByBot).map(({ app }) => app.name);
   const summary = commitSummary(change);
@@ -55,6 +68,7 @@ function boundParts(change: PlannedChange): readonly (readonly [string, Json])[]
   return [
     ["The workload's owner has changed since.", change.kind],
     ...(change.kind === "commit" ? commitParts(change) : []),
+    ...(change.kind === "release" ? releaseParts(change) : []),
     ["The undo would now change other fields or objects than was approved.", objects],
   ];
 }
@@ -78,6 +92,16 @@ function commitParts(change: CommitChange): readonly (readonly [string, Json])[]
       waiting.objects.map(({ object }) => fullName(object)),
     ],
     ["The undo would now change other files than was approved.", change.files.map(({ path }) => path).sort()],
+  ];
+}
+
+function releaseParts(change: ReleaseChange): readonly (readonly [string, Json])[] {
+  const { cluster, namespace, name, action, from, fingerprint } = change;
+  const hooks = change.hooks.map(({ object, events, after }) => [fullName(object), events, after]);
+  return [
+    ["Somebody has changed the release since.", { cluster, namespace, name, action, revision: from.revision }],
+    ["A hook of the release has changed since.", hooks],
+    ["The release would now get other values or manifests than was approved.", fingerprint],
   ];
 }
 

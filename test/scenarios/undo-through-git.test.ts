@@ -1,6 +1,6 @@
 // Tests `--undo-if-worse` where the change is a commit: when its undo is merged and synced, and each case where it is not.
 import assert from "node:assert/strict";
-import { afterEach, test } from "node:test";
+import { test } from "node:test";
 import { applicationOf, imageOf, manifestOf, manifestPath } from "../../demo/git/seed.ts";
 import type { Message } from "../../demo/slack/records.ts";
 import { numberAt } from "../../src/core/json/json.ts";
@@ -35,20 +35,17 @@ const command = (name: string) => `set image marketing/${name} app=${imageOf(nam
 const inMain = (name: string) => /:(\w+)\n$/.exec(repository.read("main", manifestPath(name)) ?? "")?.[1];
 const soon = (card: Message, text: RegExp) => withFastTime(clock, cardSaying(env, card, text));
 
-/** Each round of the fake Argo CD renders all apps, so a test's app exists only while the test runs. */
+/** Each round of the fake Argo CD renders all apps, so this removes those of earlier tests. */
 async function deploy(name: string): Promise<void> {
   repository.protections.delete("main");
-  const app = applicationOf(name, manual.includes(name) ? "manual" : "automated");
-  env.cluster.objects.put({ ...app, operation: { sync: { revision: repository.get("main").id } } });
-  await env.settled(name);
-}
-
-afterEach(() => {
   const { objects } = env.cluster;
   for (const { metadata } of objects.list("Application", "argocd"))
     if (names.includes(metadata.name))
       objects.delete({ kind: "Application", namespace: "argocd", name: metadata.name });
-});
+  const app = applicationOf(name, manual.includes(name) ? "manual" : "automated");
+  objects.put({ ...app, operation: { sync: { revision: repository.get("main").id } } });
+  await env.settled(name);
+}
 
 /** Resolves when the bad image is deployed. It counts as worse only after 20 s, so a test can act before the verdict. */
 async function release(name: string, shown = /Undo if worse/): Promise<Message> {

@@ -35,7 +35,12 @@ export const podsOf = ({ cluster }: TestEnv, name: string, namespace = "shop") =
 export function crashOnePod(testEnv: TestEnv, name: string, namespace = "shop"): void {
   const pod = podsOf(testEnv, name, namespace).findLast(({ metadata }) => metadata.deletionTimestamp === undefined);
   const container = textAt(pod, "spec", "containers", 0, "name");
-  const crashed = { name: container, ready: false, restartCount: 3, state: { waiting: { reason: "CrashLoopBackOff" } } };
+  const crashed = {
+    name: container,
+    ready: false,
+    restartCount: 3,
+    state: { waiting: { reason: "CrashLoopBackOff" } },
+  };
   testEnv.cluster.objects.editStatus(
     { kind: "Pod", namespace, name: pod?.metadata.name ?? "" },
     { conditions: [{ type: "Ready", status: "False" }], containerStatuses: [crashed] },

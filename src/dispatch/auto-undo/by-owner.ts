@@ -39,7 +39,7 @@ export async function undoByOwner(
   const all = [
     ...direct.risks.filter(({ kind }) => !ownerRisks.includes(kind)),
     ...riskFactsOf([inverse.change]),
-    // The same hooks run again.
+    // The same hooks and syncs run again.
     ...plan.risks.filter(({ kind }) => kind === "runs-code"),
   ];
   const risks = [...new Map(all.map((risk) => [`${risk.kind} ${risk.object} ${risk.says}`, risk])).values()];

@@ -42,7 +42,8 @@ export async function requestUndo(
   const owner = planned.byOwner?.owner ?? "cluster";
   const commandContext = { ...commandContextOfRequest(change, person), requestedAt: now, requestId, owner } as const;
   const ports = handling.portsFor(person, action);
-  const plan = await preparePlan(deps, ports, { action, args: invoked.args, commandContext, digestKey });
+  const { args, invocation } = invoked;
+  const plan = await preparePlan(deps, ports, { action, args, invocation, commandContext, digestKey });
   if (isRefusal(plan)) return plan;
   const unfit = (await checkAsApproved(ports, change, plan)) ?? (await checkUndoFits(clusters, plan, left));
   if (unfit !== null) return unfit;

@@ -41,10 +41,10 @@ export async function withUndo(planning: UndoPlanning, input: PlanInput, plan: P
   const invoked = await invokeAgain(clusters, input.action, invocation);
   const { approved: _, ...typed } = input.commandContext;
   // An owner's undo is first planned as a direct one, for what the verb says about it. That call is never sent.
-  const commandContext = { ...typed, owner: "cluster", ...(!isDirect && { isAhead: true }) } as const;
+  const commandContext = { ...typed, owner: "cluster", ...(!isDirect && { isAhead: true as const }) } as const;
   const direct = isRefusal(invoked)
     ? invoked
-    : await planning.plan({ ...ports, clusters }, { ...input, args: invoked.args, commandContext });
+    : await planning.plan({ ...ports, clusters }, { ...input, args: invoked.args, invocation, commandContext });
   if (isRefusal(direct)) return { ...direct, message: `Its undo would be refused: ${direct.message}` };
   const bad = direct.risks.find(({ kind }) => kind === "bad-revision");
   if (bad !== undefined) return knownBadUndo(change.object, bad.says);
