@@ -1,4 +1,4 @@
-// Changes an image through Git and rolls it back, on the real Gitea, Argo CD, kustomize and API server.
+// Changes an image through Git, rolls it back and undoes a bad one, on the real Gitea, Argo CD, kustomize and API server.
 import assert from "node:assert/strict";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -13,13 +13,14 @@ import { startTestCluster } from "../cluster/start.ts";
 import { output } from "../cluster/test-cluster.ts";
 import { until } from "../cluster/until.ts";
 import { kubeconfigText } from "../cluster/users.ts";
-import { approve, idOf, messageText, requestChange, waitForCardText } from "../support/chat.ts";
+import { approve, idOf, messageText, requestChange, sendCommand, waitForCardText } from "../support/chat.ts";
 import { runs } from "../support/git.ts";
 import { linkedPeople, linkOf, printedRights, withMapping } from "../support/linked.ts";
 import { startRealGitea } from "../support/real-gitea.ts";
 import { renderingPath } from "../support/real-renderer.ts";
 import { noRateLimit } from "../support/runbooks.ts";
 import { ana, ben, finn, startBotEnv } from "../support/test-env.ts";
+import { cardSaying } from "../support/undo-if-worse.ts";
 
 // The bot and Argo CD both look for kustomize there.
 process.env.PATH = `${await renderingPath()}${delimiter}${process.env.PATH}`;
@@ -152,6 +153,25 @@ test("set image and rollback go through Git to the pods, for people who may only
     async () =>
       JSON.stringify((await get("-n", "marketing", "deployment", "referrals")).spec).includes(":v3.1.0") || undefined,
   );
+
+  // A release whose image is missing is undone by a second pull request, which nobody has to approve again.
+  const known = (await pulls()).length;
+  const bad = `set image coupons app=${imageOf("coupons", "v2-missing")} --undo-if-worse`;
+  const undone = await requestChange(place, ana, bad);
+  for (const approver of [ben, finn]) await approve(place, approver, undone);
+  for (const index of [known, known + 1]) {
+    const pull = await eventually("a pull request", async () => {
+      const now = place.slack.messages(undone.channel).find(({ ts }) => ts === undone.ts) ?? undone;
+      assert.doesNotMatch(messageText(now), /NOT undone|No undo/);
+      return (await pulls())[index];
+    });
+    await git("POST", `/statuses/${textAt(pull, "head", "sha")}`, { context: "ci", state: "success" });
+  }
+  assert.match(await cardSaying(place, undone, /Undone and verified|NOT undone|not confirmed/), /Undone and/);
+  assert.equal(await fileOf(overlay), overlayOf(services.coupons));
+  assert.equal(syncedRevisions(await appOf("coupons")).at(-1), await head());
+  await git("PATCH", "/branch_protections/main", { required_approvals: 1 });
+  assert.match(await sendCommand(place, ana, bad), /could not merge the undo.*requires a review/s);
   assert.ok(!JSON.stringify([place.faults, place.slack.calls()]).includes(gitea.token));
   assert.deepEqual(
     place.faults.filter((line) => line.startsWith("error")),
