@@ -14,7 +14,7 @@ import {
 import { startCommitRuns } from "../support/commit-runs.ts";
 import { ana, ben } from "../support/test-env.ts";
 
-const names = ["fix", "back", "ahead", "guarded", "counted"];
+const names = ["fix", "back", "ahead", "guarded", "counted", "removed", "mixed"];
 const rules = `  rules:
     - { name: stays-up, when: { risks: scale-to-zero, names: guarded }, deny: It stays up. }
     - { name: no-latest, when: { verbs: set image, args: { images: "*:latest" } }, deny: Pin a version. }
@@ -36,6 +36,14 @@ const inGit = (name: string) => env.repository.read("main", manifestPath(name));
 
 async function release(name: string, tag: string): Promise<void> {
   env.release(name, tag);
+  await env.settled(name);
+}
+
+const withMode = (name: string, tag: string, mode: string) =>
+  `${manifestOf(name, tag)}          env:\n            - name: MODE\n              value: ${mode}\n`;
+
+async function releaseText(name: string, text: string): Promise<void> {
+  env.repository.push("main", { [manifestPath(name)]: text });
   await env.settled(name);
 }
 
@@ -118,4 +126,27 @@ test("Guarantee (git): A commit that changes nothing in the cluster passes every
   await complete("freeze production/marketing --verbs set-image for 1h because it is the sale");
   assert.match(await ask(setImage("guarded", "v2")), /frozen/);
   assert.equal(inGit("guarded"), manifestOf("guarded", "v1"));
+});
+
+test("the commit of a rollback that only the cluster got also restores what the bad release removed", async () => {
+  const good = withMode("removed", "v1", "safe");
+  await releaseText("removed", good);
+  await releaseText("removed", manifestOf("removed", "v2"));
+  await complete("suspend removed for 1h");
+  await complete("rollback marketing/removed");
+  await complete("rollback marketing/removed");
+  assert.equal(inGit("removed"), good);
+  env.repository.push("main", { [manifestPath("removed")]: manifestOf("removed", "v1") });
+  await complete("rollback marketing/removed --to 4");
+  assert.equal(inGit("removed"), good);
+});
+
+test("the card of a rollback names the changes in Git that its commit leaves", async () => {
+  await releaseText("mixed", withMode("mixed", "v1", "safe"));
+  await releaseText("mixed", withMode("mixed", "v1", "fast"));
+  const letArgoGo = await env.holdArgo();
+  env.repository.push("main", { [manifestPath("mixed")]: withMode("mixed", "v2", "fast") });
+  const card = await ask("rollback marketing/mixed --to 2 --dry-run");
+  letArgoGo();
+  assert.match(card, /not get exactly this revision.*the image of app is mixed:v2 in Git and mixed:v1 in the cluster/);
 });

@@ -29,16 +29,40 @@ export function editsToRevision(
     (edit) => edit.before !== undefined || !isApplied(running, edit),
   );
   if (declared === undefined) return { object: live.ref, fields };
-  if (fields.length === 0) return { object: live.ref, fields: invertEdits(differences(template, declared)) };
+  if (fields.length === 0) {
+    const changed = invertEdits(differences(template, declared));
+    return { object: live.ref, fields: [...changed, ...findRemoved(revisions, declared)] };
+  }
   return { object: live.ref, fields: fields.map((edit) => ({ ...edit, before: valueAt(declared.object, edit.path) })) };
 }
 
 const differences = (template: JsonObject, { object }: Declared): readonly Edit[] =>
   editsByManifest(podSpecIn(template), valueAt(object, podSpecPath), podSpecPath);
 
-/** The newest revision with the pods that the owner declares. */
-export const findDeclared = (revisions: readonly Revision[], declared: Declared): Revision | undefined =>
+const findMatching = (revisions: readonly Revision[], declared: Declared): Revision | undefined =>
   revisions.findLast(({ template }) => differences(template, declared).length === 0);
+
+/**
+ * The edits that add what runs and the owner has removed. A manifest can't tell that from a default or an injected
+ * field, but a revision can: the owner's own, or the one that the cluster was rolled back from.
+ */
+function findRemoved(revisions: readonly Revision[], declared: Declared): readonly Edit[] {
+  const [running, previous] = [revisions.at(-1), revisions.at(-2)];
+  if (running === undefined || previous === undefined) return [];
+  const matching = findMatching(revisions, declared);
+  const owners = matching === running ? undefined : matching;
+  if (owners === undefined && !isRolledBack(previous, revisions)) return [];
+  return editsBetween(podSpecIn((owners ?? previous).template), podSpecIn(running.template), podSpecPath)
+    .filter(({ path, after }) => after !== undefined && valueAt(declared.object, path) === undefined)
+    .filter(({ before }) => owners !== undefined || before === undefined)
+    .map((edit) => ({ ...edit, before: undefined }));
+}
+
+/** The newest revision with the pods that the owner declares. */
+export function findDeclared(revisions: readonly Revision[], declared: Declared): Revision | undefined {
+  const isRunningRuledOut = findRemoved(revisions, declared).length > 0;
+  return findMatching(isRunningRuledOut ? revisions.slice(0, -1) : revisions, declared);
+}
 
 /**
  * The revision that runs, if it is the one before the owner's: the owner has a release that it has not deployed yet,
@@ -60,6 +84,10 @@ export function formatReturnToRunning(
 ): Pick<Draft, "title" | "undo" | "highlights"> {
   const from = left === undefined ? "" : ` from revision ${left.revision}`;
   const images = running.images.map(shortImage).join(", ");
+  const pods =
+    left === undefined
+      ? "The pods stay as they are, unless the release also removes fields: those may stay removed."
+      : "The pods stay as they are.";
   return {
     title: `Roll back ${formatObjectInProse(live.ref)}${from} to the running revision ${running.revision} (${images})`,
     undo:
@@ -70,6 +98,6 @@ export function formatReturnToRunning(
             invocation: { verb, args: { target: name, to: String(left.revision) } },
             says: `Go forward to revision ${left.revision} again`,
           },
-    highlights: ["The pods stay as they are. To go further back, name a revision with --to."],
+    highlights: [`${pods} To go further back, name a revision with --to.`],
   };
 }

@@ -2,7 +2,15 @@
 
 import type { Json } from "../../../core/json/json.ts";
 import type { DryRunDraft, OwnerInput } from "../../../core/ports/owner.ts";
-import { type Declared, type Edit, type FieldPath, itemName, podSpecPath } from "../../../core/records/edit.ts";
+import {
+  type Declared,
+  type Edit,
+  type FieldPath,
+  invertEdits,
+  itemName,
+  podSpecPath,
+  startsWith,
+} from "../../../core/records/edit.ts";
 import { commitIn } from "../../../core/records/git.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
 import { visible } from "../../../core/text/visible.ts";
@@ -22,11 +30,13 @@ export async function decideFromGit(input: OwnerInput, live: Live, declared: Dec
   const differs =
     edits.fields.some(({ path, before }) => !isSameValue(path, before, valueAt(declared.object, path))) ||
     // Which revision came before depends on the whole pod.
-    (direct.draft.restores !== undefined &&
-      editsByManifest(valueAt(live.object, podSpecPath), valueAt(declared.object, podSpecPath), podSpecPath).length >
-        0);
+    (direct.draft.restores !== undefined && podDifferences(live, declared).length > 0);
   return differs && startsFromGit(input) ? input.decideFrom(declared) : direct;
 }
+
+/** From the cluster's values to Git's. */
+const podDifferences = (live: Live, { object }: Declared): readonly Edit[] =>
+  editsByManifest(valueAt(live.object, podSpecPath), valueAt(object, podSpecPath), podSpecPath);
 
 export function isInCluster({ draft }: DryRunDraft, live: Live): boolean {
   const fields = draft.edits?.fields ?? [];
@@ -40,13 +50,27 @@ export function formatDifferences(decided: DryRunDraft, live: Live, { isAhead }:
   const fields = decided.draft.edits?.fields ?? [];
   const differing = fields.filter(({ path, before }) => !isSameValue(path, before, valueAt(live.object, path)));
   if (differing.length === 0) return [];
-  const named = differing.slice(0, maxNamed).map((edit) => formatField(edit, valueAt(live.object, edit.path)));
-  const more = differing.length > maxNamed ? [`${differing.length - maxNamed} more`] : [];
   const heading = isAhead ? "Git is ahead of the cluster" : "Git and the cluster differ";
   return [
-    visible(`${heading}: ${[...named, ...more].join("; ")}.`),
+    visible(`${heading}: ${formatFields(differing, live)}.`),
     ...(isInCluster(decided, live) ? ["The cluster has the new values already. The commit makes them last."] : []),
   ];
+}
+
+/** A rollback names a whole revision, and commits only the fields in which the cluster differs from that. */
+export function formatKeptInGit({ draft }: DryRunDraft, live: Live, declared: Declared): readonly string[] {
+  if (draft.restores === undefined) return [];
+  const edited = (draft.edits?.fields ?? []).map(({ path }) => path);
+  const kept = invertEdits(podDifferences(live, declared)).filter(
+    ({ path }) => !edited.some((one) => startsWith(path, one) || startsWith(one, path)),
+  );
+  const heading = "The pods will not get exactly this revision, because Git keeps other changes";
+  return kept.length === 0 ? [] : [visible(`${heading}: ${formatFields(kept, live)}.`)];
+}
+
+function formatFields(edits: readonly Edit[], live: Live): string {
+  const named = edits.slice(0, maxNamed).map((edit) => formatField(edit, valueAt(live.object, edit.path)));
+  return [...named, ...(edits.length > maxNamed ? [`${edits.length - maxNamed} more`] : [])].join("; ");
 }
 
 /** Any value but an image or a count may be a secret. */

@@ -16,7 +16,7 @@ import { type Checkout, withCheckout } from "./checkout.ts";
 import { planCommit } from "./commit.ts";
 import { asCommitted, commitDraft } from "./draft.ts";
 import { type Deployed, findApp } from "./find-app.ts";
-import { decideFromGit, formatDifferences, isInCluster } from "./present-values.ts";
+import { decideFromGit, formatDifferences, formatKeptInGit, isInCluster } from "./present-values.ts";
 
 type Input = OwnerInput & Deployed;
 type Routed = DryRunDraft | Refusal | null;
@@ -75,7 +75,11 @@ async function planFromGit(deps: Deps, input: Input, git: Checkout): Promise<Rou
     const message = `The cluster has this already, and Git does not. ${commit.message}`;
     return withoutCommit(input, isThere && commit.code !== "already-so" ? { ...commit, message } : commit);
   }
-  const highlights = [...(decided.draft.highlights ?? []), ...formatDifferences(decided, live, git.declared)];
+  const highlights = [
+    ...(decided.draft.highlights ?? []),
+    ...formatDifferences(decided, live, git.declared),
+    ...formatKeptInGit(decided, live, git.declared),
+  ];
   const planned = { ...decided, draft: { ...decided.draft, highlights } };
   if (isRefusal(direct) || isThere || direct.draft.isAtOnce !== true || !syncsByItself(app.object))
     return commitDraft(planned, commit);
