@@ -88,12 +88,12 @@ async function lookAtApp(following: Following, request: Request, planned: Commit
   if (textAt(object, "metadata", "uid") !== planned.app.uid)
     return { kind: "failed", says: `Somebody deleted ${title} and created it again.` };
   if (request.plan.end !== undefined && !syncsByItself(object)) return resume(following, app);
-  if (state.kind === "synced") return null;
-  // A suspended app reads nothing. The commit of a hot fix only brings Git to what the cluster has.
+  // A suspended app syncs nothing, though Argo CD calls it synced once Git has the hot fix that the cluster has.
   if (!planned.isSyncedByBot && !syncsByItself(object) && (await formatDifference(acting, request)) === null) {
     following.suspended.add(planned);
     return null;
   }
+  if (state.kind === "synced") return null;
   if (state.kind === "failed") return { kind: "failed", says: `The sync of ${title} failed. ${state.why}`.trim() };
   if (state.kind === "syncing") return waits(`Waiting for a sync of ${title} to end. ${state.why}`);
   if (!planned.isSyncedByBot || !isArgo(object)) await askToRefresh(acting, run, app);
