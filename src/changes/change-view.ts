@@ -15,12 +15,6 @@ export interface ChangeView {
   readonly lock: string;
   /** The text that people type to confirm this change. */
   readonly typed: string;
-  readonly card: () => ChangeCardContent;
-  /** The full diff for the attached file, or "" if the card shows everything. */
-  readonly diff: () => string;
-  /** The text for a terminal. */
-  readonly text: () => string;
-  readonly json: () => JsonObject;
   /** One `FIELD: …` line for each changed field. */
   readonly lines: () => readonly string[];
   /** The call that is sent, if it can differ while the lines stay the same. Otherwise null. */
@@ -31,6 +25,16 @@ export interface ChangeView {
   readonly holdsSecrets: boolean;
   /** Empty for a Kubernetes object, whose risks `approvals` derives from the object itself. */
   readonly risks: () => readonly RiskFact[];
+}
+
+/** What people are shown of a change. The executor needs none of it. */
+export interface ChangeDisplay {
+  readonly card: () => ChangeCardContent;
+  /** The full diff for the attached file, or "" if the card shows everything. */
+  readonly diff: () => string;
+  /** The text for a terminal. */
+  readonly text: () => string;
+  readonly json: () => JsonObject;
 }
 
 /** Either a titled list of lines, shown together with those of other changes, or separate card parts. */

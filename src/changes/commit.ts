@@ -1,4 +1,4 @@
-// Describes a commit for cards, the policy and the digest.
+// Describes a commit for the policy and the digest.
 
 import type { Json } from "../core/json/json.ts";
 import { type CommitChange, committedObjects, type FileChange } from "../core/records/git.ts";
@@ -9,12 +9,9 @@ import { objectView } from "./object.ts";
 import { identityOf } from "./object-content.ts";
 import { objectLines, onlyShown } from "./release.ts";
 
-export function commitView(change: CommitChange): ChangeView {
-  const { system, identity, repository, branch, delivery, files, apps, objects, waiting } = change;
-  const name = `Git repository ${repository}`;
-  const title = titleOf(change);
-  const all = committedObjects(change);
-  const meaning = {
+/** What is committed where, apart from the objects that it changes. */
+export function commitMeaning({ system, identity, repository, branch, delivery, files }: CommitChange) {
+  return {
     kind: "commit",
     system,
     identity,
@@ -23,9 +20,14 @@ export function commitView(change: CommitChange): ChangeView {
     delivery,
     files: files.map(({ path, before, after }) => ({ path, before, after })),
   };
+}
+
+export function commitView(change: CommitChange): ChangeView {
+  const { repository, branch, files, apps, objects, waiting } = change;
+  const name = `Git repository ${repository}`;
+  const all = committedObjects(change);
+  const meaning = commitMeaning(change);
   const lines = () => [...files.flatMap(fileLines), ...objects.flatMap(objectLines), ...waitingLines(change)];
-  const diff = () =>
-    [...files.flatMap(fileLines), ...commitLines(change), ...all.map((one) => objectView(one).diff())].join("\n");
   const content = (under: DigestContext): Json => ({
     ...meaning,
     apps: apps.map((one) => ({ ...one, app: identityOf(one.app, under.identities) })),
@@ -40,11 +42,7 @@ export function commitView(change: CommitChange): ChangeView {
     lock: `${name} (${branch})`,
     typed: objects[0]?.object.name ?? repository,
     holdsSecrets: false,
-    diff,
     lines,
-    card: () => ({ kind: "lines", title, lines: lines() }),
-    text: () => [title, diff()].join("\n"),
-    json: () => ({ ...meaning, objects: all.map((one) => objectView(one).json()) }),
     // A change in what the apps render does not show in any line of the files.
     call: () => ({
       content: [meaning, apps.map(({ fingerprint }) => fingerprint)],
@@ -59,20 +57,20 @@ export function commitView(change: CommitChange): ChangeView {
 /** For a card, which shows the commit's own objects in its shorter way. */
 export const commitSummary = (change: CommitChange): ChangeCardContent => ({
   kind: "lines",
-  title: titleOf(change),
+  title: commitTitle(change),
   lines: [...change.files.flatMap(fileLines), ...waitingLines(change)],
 });
 
-const titleOf = ({ delivery, branch, repository }: CommitChange): string =>
+export const commitTitle = ({ delivery, branch, repository }: CommitChange): string =>
   visible(`${delivery === "commit" ? "Commit to" : "Pull request into"} ${branch} of ${repository}`);
 
 /** Without the indentation that all its lines share, so that they fit a phone. */
-function fileLines({ path, diff }: FileChange): readonly string[] {
+export function fileLines({ path, diff }: FileChange): readonly string[] {
   const shared = Math.min(...diff.map((line) => Math.max(0, line.slice(1).search(/[^ ]/))));
   return [path, ...diff.map((line) => `${line[0]} ${line.slice(1 + shared)}`)].map(visible);
 }
 
-function commitLines({ waiting: { commits, objects } }: CommitChange): readonly string[] {
+export function commitLines({ waiting: { commits, objects } }: CommitChange): readonly string[] {
   if (objects.length === 0) return [];
   const heading = `The branch has ${counted(commits.length, "commit")} since the last sync:`;
   return [heading, ...commits.map(({ id, says }) => visible(`  ${id.slice(0, 7)} ${says}`))];

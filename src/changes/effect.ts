@@ -1,7 +1,7 @@
-// Describes a change in an outside system for cards, the policy and the digest.
+// Describes a change in an outside system for the policy and the digest.
 
 import { canonicalJson } from "../core/json/digest.ts";
-import { isJsonObject, type Json } from "../core/json/json.ts";
+import { isJsonObject, type Json, textAt } from "../core/json/json.ts";
 import type { HeldMembership } from "../core/records/access.ts";
 import { type MembershipTransition, membershipIn, namedGoal } from "../core/records/membership.ts";
 import type { EffectChange, Goal, PlannedChange } from "../core/records/plan.ts";
@@ -9,37 +9,37 @@ import { isStatement } from "../core/records/statement.ts";
 import { visible } from "../core/text/visible.ts";
 import { tagOf } from "../kubernetes/redact.ts";
 import { redactSide } from "../kubernetes/redact-diff.ts";
-import { textDiff } from "../kubernetes/text-diff.ts";
 import type { EffectView } from "./change-view.ts";
-import { briefValue, valueText } from "./format.ts";
-import { statementView } from "./statement.ts";
+import { briefValue, type valueText } from "./format.ts";
 
 /** The key of an outside system in `Identities`, next to those of the clusters. */
 export const systemKey = (system: string): string => `system/${system}`;
+
+export const effectName = ({ effect, on, system }: EffectChange): string => visible(`${effect} of ${on} on ${system}`);
+
+export function redactedSides(change: EffectChange) {
+  const name = effectName(change);
+  return { input: redactSide(name, change.input), before: redactSide(name, change.before) };
+}
 
 export function effectView(change: EffectChange): EffectView {
   const membership = membershipIn(change);
   if (membership !== null) return membershipView(membership);
   const { unshown, ...shown } = change;
   const { system, effect, on, input, before, turn, counts } = shown;
-  const name = visible(`${effect} of ${on} on ${system}`);
-  const sides = () => ({ input: redactSide(name, input), before: redactSide(name, before) });
-  const lines = (formatValue: typeof valueText) => linesOf(sides(), formatValue);
+  const name = effectName(change);
+  const title = isStatement(change) ? `statement on ${textAt(input, "action")} for ${textAt(input, "caller")}` : name;
   return {
-    name,
-    exactName: name,
-    recorded: name,
+    name: title,
+    exactName: title,
+    recorded: title,
     typed: on,
-    sends: name,
+    sends: title,
     holdsSecrets: false,
     // Changes to the same thing in a system run one at a time.
     lock: `system ${system}/${on}${turn === undefined ? "" : ` ${turn}`}`,
     reached: `${name} is as it was approved`,
-    card: () => ({ kind: "lines", title: `+ ${name}`, lines: lines(valueText) }),
-    diff: () => textDiff(name, isJsonObject(before) || before === null ? before : { before }, input),
-    text: () => [name, ...lines(briefValue).map((line) => `  ${line}`)].join("\n"),
-    json: () => ({ ...shown, ...sides() }),
-    lines: () => lines(briefValue),
+    lines: () => effectLines(change, briefValue),
     // The lines truncate long values, so the call is compared too.
     call: () => ({ content: { input, before }, says: name }),
     // One place for each cluster that the server covers, or one place with an unknown cluster.
@@ -64,15 +64,12 @@ export function effectView(change: EffectChange): EffectView {
       return { ...shown, identity, unshown: tagOf(Buffer.from(key), name, Buffer.from(canonicalJson(unshown))) };
     },
     risks: () => [],
-    ...(isStatement(change) && statementView(change)),
   };
 }
 
 /** Lists each value that is sent with its old value, then the other known old values. */
-function linesOf(
-  { input, before }: Pick<EffectChange, "input" | "before">,
-  formatValue: typeof valueText,
-): readonly string[] {
+export function effectLines(change: EffectChange, formatValue: typeof valueText): readonly string[] {
+  const { input, before } = redactedSides(change);
   const was = isJsonObject(before) ? before : {};
   const sent = Object.entries(input).map(([key, value]) => {
     const old = was[key];
@@ -90,15 +87,13 @@ export function effectGoalContent(goal: Extract<Goal, { kind: "effect" }>, chang
 }
 
 /**
- * Describes a membership change in another system for cards, the policy and the digest. Digests and JSON output call it
+ * Describes a membership change in another system for the policy and the digest. Digests and JSON output call it
  * `kind: membership`.
  */
 function membershipView(change: HeldMembership & MembershipTransition): EffectView {
   const { target, role, member, before, after } = change;
   const name = `membership of ${role} on ${target} for ${member.id}`;
   const named = { kind: "membership", ...change, member: { ...member } } as const;
-  const sign = before === after ? "  keep" : after ? "+ add" : "- remove";
-  const line = `${sign} ${visible(member.name)} (${visible(member.id)}): member of ${visible(role)} on ${target}`;
   const becomes = before === after ? "stays" : after ? "becomes" : "is no longer";
   const says = `${member.name} ${becomes} a member of ${role} on ${target}.`;
   return {
@@ -110,10 +105,6 @@ function membershipView(change: HeldMembership & MembershipTransition): EffectVi
     holdsSecrets: false,
     sends: `${after ? "add" : "remove"} ${name}`,
     reached: `${member.name} is ${after ? "a" : "not a"} member of ${role} on ${target}`,
-    card: () => ({ kind: "lines", title: line, lines: [] }),
-    diff: () => `${line}\n`,
-    text: () => `${name}: ${before} → ${after}`,
-    json: () => named,
     lines: () => [`is ${before} and becomes ${after}`],
     call: () => null,
     places: () => [{ cluster: target, environment: "", namespace: null, kind: "membership", name: role, labels: {} }],

@@ -1,4 +1,4 @@
-// Describes a change of a Helm release for cards, the policy and the digest.
+// Describes a change of a Helm release for the policy and the digest.
 
 import { fullName } from "../core/kube/kube.ts";
 import type { ReleaseChange } from "../core/records/helm.ts";
@@ -7,30 +7,25 @@ import { shownOf } from "../core/records/plan.ts";
 import { visible } from "../core/text/visible.ts";
 import type { ChangeView } from "./change-view.ts";
 import { operationLabelOf } from "./format.ts";
-import { objectView } from "./object.ts";
+import { fieldLines, objectView } from "./object.ts";
+
+/** What is done to the release, apart from its objects. */
+export function releaseMeaning(change: ReleaseChange) {
+  const { cluster, namespace, name, action, from, base, set, fingerprint, chart } = change;
+  const pinned = chart === undefined ? {} : { chart: { ...chart } };
+  return { kind: "release", cluster, namespace, name, action, from, base, set, fingerprint, ...pinned };
+}
+
+export const chartLines = ({ chart }: ReleaseChange): readonly string[] =>
+  chart === undefined ? [] : [`chart ${chart.name} ${chart.version} from ${chart.repository}, ${chart.digest}`];
 
 export function releaseView(change: ReleaseChange): ChangeView {
-  const { cluster, namespace, action, from, base, set, fingerprint, objects, hooks, chart } = change;
+  const { cluster, namespace, action, from, objects, hooks } = change;
   const name = `Helm release ${cluster}:${namespace}/${change.name}`;
   const exactName = `${name} (revision ${from.revision})`;
-  const pinned = chart === undefined ? {} : { chart: { ...chart } };
-  const meaning = {
-    kind: "release",
-    cluster,
-    namespace,
-    name: change.name,
-    action,
-    from,
-    base,
-    set,
-    fingerprint,
-    ...pinned,
-  };
-  const source =
-    chart === undefined ? [] : [`chart ${chart.name} ${chart.version} from ${chart.repository}, ${chart.digest}`];
-  const diff = () => [...objects, ...hooks].map((one) => objectView(one).diff()).join("\n");
+  const meaning = releaseMeaning(change);
   const lines = () => [
-    ...source,
+    ...chartLines(change),
     ...hooks.map(({ object, events }) => visible(`hook ${events.join(", ")}: ${fullName(object)}`)),
     ...objects.flatMap(objectLines),
   ];
@@ -41,15 +36,7 @@ export function releaseView(change: ReleaseChange): ChangeView {
     lock: name,
     typed: change.name,
     holdsSecrets: false,
-    diff,
     lines,
-    card: () => ({ kind: "lines", title: exactName, lines: lines() }),
-    text: () => [exactName, ...source, diff()].join("\n"),
-    json: () => ({
-      ...meaning,
-      objects: objects.map((one) => objectView(one).json()),
-      hooks: hooks.map((one) => objectView(one).json()),
-    }),
     call: () => ({ content: meaning, says: `helm ${action} at revision ${from.revision}` }),
     places: ({ environmentOf }) => change.places.map((place) => ({ ...place, environment: environmentOf(cluster) })),
     content: (under) => ({ ...meaning, objects: objects.map((one) => objectView(one).content(under)) }),
@@ -58,9 +45,7 @@ export function releaseView(change: ReleaseChange): ChangeView {
 }
 
 export function objectLines(change: PreviewedChange): readonly string[] {
-  const told = objectView(change).card();
-  const fields = told.kind === "lines" ? told.lines : [];
-  return [`${operationLabelOf(change)} ${fullName(change.object)}`, ...fields.map((line) => `  ${line}`)];
+  return [`${operationLabelOf(change)} ${fullName(change.object)}`, ...fieldLines(change).map((line) => `  ${line}`)];
 }
 
 export function onlyShown(change: PreviewedChange): PreviewedChange {

@@ -1,4 +1,4 @@
-// One interface to every kind of change, used by cards, diffs, the CLI, the policy and digests.
+// One interface to every kind of change, for the policy, the digest and the executor. `display/` shows them.
 
 import type { PlannedChange } from "../core/records/plan.ts";
 import type { ChangeView } from "./change-view.ts";

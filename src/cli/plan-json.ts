@@ -1,7 +1,8 @@
 // Formats a plan as JSON; the shape is described in docs/reference/cli.md.
+
 import { explain } from "../approvals/policy/explain.ts";
 import { formatNeed } from "../approvals/quorum/format-need.ts";
-import { changeView } from "../changes/view.ts";
+import { changeDisplay } from "../changes/display/index.ts";
 import type { JsonObject } from "../core/json/json.ts";
 import type { Decision } from "../core/policy/policy.ts";
 import { type Plan, remarksOf } from "../core/records/plan.ts";
@@ -15,7 +16,7 @@ export function asPlanJson({ plan, decision, caveats }: MadePlan): JsonObject {
     policy: decision.policy,
     decision: decisionJson(decision),
     risks: plan.risks.map(({ kind, level, says, object }) => ({ kind, level, says, object })),
-    changes: plan.changes.map((change) => changeView(change).json()),
+    changes: plan.changes.map((change) => changeDisplay(change).json()),
     undo: undoText(plan),
     notes: [...remarksOf(plan), ...caveats],
   };

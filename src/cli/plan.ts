@@ -1,7 +1,7 @@
 // `countersign plan`: prints the plan that the same command would make in Slack, on a terminal or in CI.
 
 import { explain } from "../approvals/policy/explain.ts";
-import { changeView } from "../changes/view.ts";
+import { changeDisplay } from "../changes/display/index.ts";
 import { verbs } from "../commands/index.ts";
 import { remarksOf } from "../core/records/plan.ts";
 import { isRefusal } from "../core/refusal.ts";
@@ -59,7 +59,7 @@ function planLines({ plan, decision, caveats }: MadePlan): string {
     ...plan.risks.map((risk) => `${risk.level.padEnd(6)} ${risk.kind}: ${visible(risk.says)}`),
     ...(plan.risks.length === 0 ? ["no risk facts"] : []),
     "",
-    ...plan.changes.map((change) => changeView(change).text()),
+    ...plan.changes.map((change) => changeDisplay(change).text()),
   ];
   return `${lines.join("\n").trimEnd()}\n`;
 }

@@ -31,6 +31,7 @@ test("the executor loads nothing by a computed name, which the count would miss"
 test("the executor loads no card, audit sentence, parser, lint or simulation", () => {
   const unwanted = [
     "src/dispatch/render",
+    "src/changes/display",
     "src/changes/render",
     "src/audit/sentences",
     "src/dispatch/parse/parse.ts",

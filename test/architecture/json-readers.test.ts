@@ -12,7 +12,8 @@ const allowed: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   "one string of a text that the reader has taken": { "src/features/approval-service/model/strict-json.ts": 1 },
   "in a worker with its own limits": { "src/integrations/yaml/split.ts": 1 },
   "written by the same code a moment before": {
-    "src/changes/runbook.ts": 2,
+    "src/changes/runbook.ts": 1,
+    "src/changes/display/runbook.ts": 1,
     "src/features/runbooks/model/step-verbs.ts": 1,
     "src/features/approval-service/model/verb.ts": 1,
     "src/config/sections/runbooks/runbooks.ts": 1,
@@ -34,8 +35,8 @@ const allowed: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   },
 };
 
-/** `changeView(change).json()` writes JSON, and is not the method of a response. */
-const parses = /\bJSON\s*\.\s*parse\b|(?<!View\(\w+\))\.json(?:<[^>]*>)?\(\s*\)/g;
+/** `changeDisplay(change).json()` writes JSON, and is not the method of a response. */
+const parses = /\bJSON\s*\.\s*parse\b|(?<!Display\(\w+\))\.json(?:<[^>]*>)?\(\s*\)/g;
 const comments = /^\s*(?:\/\/|\/?\*).*$/gm;
 
 test("Guarantee (input): JSON from outside is parsed only by the reader that counts values and depth first", () => {

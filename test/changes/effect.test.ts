@@ -1,6 +1,8 @@
 // Tests that everything sent to an external system appears on the approval card and in the plan's digest.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { changeDisplay } from "../../src/changes/display/index.ts";
 import { systemKey } from "../../src/changes/effect.ts";
 import { planParts } from "../../src/changes/render/request.ts";
 import { changeView } from "../../src/changes/view.ts";
@@ -51,7 +53,7 @@ test("the card has every value that is sent, what it was, and unseen characters 
 });
 
 test("the diff and the command line have it too", () => {
-  const view = changeView(silence);
+  const view = changeDisplay(silence);
   assert.match(view.diff(), /-until: .?17:00.?\n[\s\S]*\+until: .?18:00/);
   assert.match(view.text(), /silence of service=checkout on alertmanager\n {2}until: 17:00 → 18:00/);
 });

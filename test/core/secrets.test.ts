@@ -1,7 +1,9 @@
 // Tests redaction: where passwords are found, what stays readable, and what a plan shows of them.
+
 import assert from "node:assert/strict";
 import { describe, test } from "node:test";
 import fc from "fast-check";
+import { changeDisplay } from "../../src/changes/display/index.ts";
 import { changeView } from "../../src/changes/view.ts";
 import type { Json, JsonObject } from "../../src/core/json/json.ts";
 import type { PreviewedChange } from "../../src/core/records/object-change.ts";
@@ -139,7 +141,7 @@ test("Guarantee (secrets): A stored plan is redacted when it is shown, and its d
   const setting: PlannedChange = { kind: "setting", setting: "policy", before: policy(before), after: policy(after) };
   const identities = new Map([checkout.cluster, "system/s"].map((name) => [name, "uid"]));
   for (const change of [object, effect, setting]) {
-    const view = changeView(change);
+    const view = { ...changeView(change), ...changeDisplay(change) };
     const shown = JSON.stringify([view.card(), view.diff(), view.text(), view.json(), view.lines()]);
     assert.ok(!shown.includes(marker) && shown.includes("*** ("), change.kind);
     assert.ok(JSON.stringify(view.content({ key: "k", identities })).includes(`${marker}2`), change.kind);

@@ -32,6 +32,7 @@ import { plural } from "../../core/text/plural.ts";
 import { visible } from "../../core/text/visible.ts";
 import { sentence as commands } from "../../core/verbs/command-text.ts";
 import type { ChangeCardContent } from "../change-view.ts";
+import { changeDisplay } from "../display/index.ts";
 import { moreInDiff } from "../format.ts";
 import { changeView } from "../view.ts";
 import { plannedUndoParts } from "./auto-undo.ts";
@@ -145,7 +146,7 @@ export function accessParts({ access }: Plan): readonly Piece[] {
  */
 export function changeParts(
   changes: readonly PlannedChange[],
-  contentOf = (change: PlannedChange): ChangeCardContent => changeView(change).card(),
+  contentOf = (change: PlannedChange): ChangeCardContent => changeDisplay(change).card(),
 ): readonly Piece[] {
   const objects = objectChanges(changes);
   const isMany = objects.length > maxListedObjects;
@@ -177,7 +178,7 @@ export function linesParts(told: readonly Extract<ChangeCardContent, { readonly 
 
 /** Always attaches the whole diff, because the card shows only a part. Empty when no object changes. */
 export function diffAttachment(plan: Plan, name: string): readonly Attachment[] {
-  const texts = plan.changes.map((change) => changeView(change).diff());
+  const texts = plan.changes.map((change) => changeDisplay(change).diff());
   if (plan.access !== undefined)
     texts.unshift(
       `# gained in ${plan.access.where}\n${plan.access.gains.map((line) => `# ${visible(line)}\n`).join("")}`,

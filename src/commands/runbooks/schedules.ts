@@ -1,6 +1,6 @@
 // `schedules`: lists the active schedules, the soonest first, each with its next five times.
 
-import { repeatText } from "../../changes/runbook.ts";
+import { repeatText } from "../../changes/display/runbook.ts";
 import { mapConcurrently } from "../../core/async/map-concurrently.ts";
 import type { Piece } from "../../core/messages/message.ts";
 import { bold, code, message, personName } from "../../core/messages/message.ts";

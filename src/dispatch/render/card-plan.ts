@@ -3,11 +3,11 @@
 import type { IsMatched } from "../../approvals/policy/matched-risks.ts";
 import type { ChangeCardContent } from "../../changes/change-view.ts";
 import { commitSummary } from "../../changes/commit.ts";
+import { changeDisplay } from "../../changes/display/index.ts";
 import { moreInDiff, operationLabelOf, operationLine, valueText } from "../../changes/format.ts";
 import { groupedParts } from "../../changes/render/grouped-changes.ts";
 import { accessParts, highlightParts, linesParts, riskParts } from "../../changes/render/request.ts";
 import { isSmallPlan } from "../../changes/render/small-plan.ts";
-import { changeView } from "../../changes/view.ts";
 import { fullName } from "../../core/kube/kube.ts";
 import type { Piece } from "../../core/messages/message.ts";
 import type { RiskFact } from "../../core/policy/risk.ts";
@@ -32,7 +32,7 @@ export function cardChangeParts(plan: Plan): readonly Piece[] {
   const objects = [...direct, ...committed];
   const others = plan.changes
     .filter(({ kind }) => kind !== "object")
-    .map((change) => (change.kind === "commit" ? commitSummary(change) : changeView(change).card()));
+    .map((change) => (change.kind === "commit" ? commitSummary(change) : changeDisplay(change).card()));
   return [
     ...accessParts(plan),
     ...canaryParts(plan),
@@ -83,7 +83,7 @@ export function foldedRiskParts({ risks }: Plan, folded: readonly RiskFact[]): r
 
 /** Every changed field, as the card has only some. It is shortened only where nothing else could be meant. */
 export function formLinesOf(change: PlannedChange): ChangeCardContent {
-  const whole = changeView(change).card();
+  const whole = changeDisplay(change).card();
   if (change.kind !== "object" || whole.kind !== "lines") return whole;
   const title = `${operationLabelOf(change)} ${fullName(change.object)}`;
   if (change.operation !== "update") return { ...whole, title };

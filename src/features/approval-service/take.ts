@@ -1,5 +1,5 @@
 // Handles the body of `POST /approvals`: one request per idempotency key, within the caller's limits.
-import { parameterLines } from "../../changes/statement.ts";
+import { parameterLines } from "../../changes/display/statement.ts";
 import { newNonce } from "../../core/ids.ts";
 import { digestOf } from "../../core/json/digest.ts";
 import type { Caller, Statements } from "../../core/ports/statements.ts";

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import fc from "fast-check";
-import { repeatText } from "../../../src/changes/runbook.ts";
+import { repeatText } from "../../../src/changes/display/runbook.ts";
 import { nextFiveTimes } from "../../../src/commands/runbooks/schedules/repeat.ts";
 import { readTiming } from "../../../src/core/cron/read-timing.ts";
 import { backAt } from "../../../src/core/cron/times.ts";

@@ -1,6 +1,8 @@
 // Tests that an approval service request is parsed fully or refused, and that approvers see all of it.
+
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { changeDisplay } from "../../../src/changes/display/index.ts";
 import { changeView } from "../../../src/changes/view.ts";
 import { digestOfText } from "../../../src/core/json/digest.ts";
 import type { Json } from "../../../src/core/json/json.ts";
@@ -76,7 +78,8 @@ function viewOf(parameters: object, more: object = {}) {
     person: { account: { userId: "U1" } },
   } as CommandContext);
   assert.ok(draft !== undefined && !isRefusal(draft));
-  return changeView(effectChanges(draft.changes)[0] ?? assert.fail());
+  const change = effectChanges(draft.changes)[0] ?? assert.fail();
+  return { ...changeView(change), ...changeDisplay(change) };
 }
 
 test("no value passes for another line or type, and what the card leaves out is said and attached", () => {

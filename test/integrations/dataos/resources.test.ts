@@ -1,7 +1,9 @@
 // Tests DataOS plans and effects on its fake: manifests, secrets, and a stuck, lying or unreachable server.
+
 import assert from "node:assert/strict";
 import { after, test as plainTest } from "node:test";
 import { fakeDataosResources } from "../../../demo/fakes/dataos/sample/fake.ts";
+import { changeDisplay } from "../../../src/changes/display/index.ts";
 import { effectView } from "../../../src/changes/effect.ts";
 import { verbs } from "../../../src/commands/index.ts";
 import { at, type Json, type JsonObject } from "../../../src/core/json/json.ts";
@@ -66,7 +68,7 @@ async function begun(text: string, manifest?: Json, port = plain) {
     const { kind, says } = (await effect.follow?.(over.signal, () => undefined, { says: "", clock })) ?? assert.fail();
     return `${kind}: ${says}`;
   };
-  return { draft, change, effect, send, end, view: effectView(change) };
+  return { draft, change, effect, send, end, view: { ...effectView(change), ...changeDisplay(change) } };
 }
 
 const kept = (name: string) => world.kept.get(`public/${name}`) ?? assert.fail(name);

@@ -1,22 +1,25 @@
 // Formats an outside caller's action for approvers, one parameter per line.
 // Values are escaped so that none can pass for another line.
-import { digestOf } from "../core/json/digest.ts";
-import { isJsonObject, type Json, type JsonObject, mapAt, textAt } from "../core/json/json.ts";
-import type { Piece } from "../core/messages/message.ts";
-import type { EffectChange } from "../core/records/plan.ts";
-import { escapeOf, visible } from "../core/text/visible.ts";
-import type { EffectView } from "./change-view.ts";
-import { moreInDiff, valueText } from "./format.ts";
+
+import { digestOf } from "../../core/json/digest.ts";
+import { isJsonObject, type Json, type JsonObject, mapAt, textAt } from "../../core/json/json.ts";
+import type { Piece } from "../../core/messages/message.ts";
+import type { EffectChange } from "../../core/records/plan.ts";
+import { escapeOf, visible } from "../../core/text/visible.ts";
+import type { ChangeDisplay } from "../change-view.ts";
+import { effectView } from "../effect.ts";
+import { moreInDiff, valueText } from "../format.ts";
 
 const linesShown = 30;
 /** In characters. */
 const longLinesShown = 2_000;
 
-/** Overrides only what differs from other effects. The scope, lock and digest stay the same. */
-export function statementView({ input }: EffectChange): Partial<EffectView> {
+/** Only what differs from other effects. */
+export function statementDisplay(change: EffectChange): Pick<ChangeDisplay, "card" | "diff"> {
+  const { input } = change;
   const [caller, action, digest] = [textAt(input, "caller"), textAt(input, "action"), textAt(input, "digest")];
   const parameters = mapAt(input, "parameters");
-  const name = `statement on ${action} for ${caller}`;
+  const { name } = effectView(change);
   const lines = parameterLines(parameters);
   const ownDigest = `${caller} adds a digest of its own, which the bot can't check against these parameters: ${digest}`;
   const risk = textAt(input, "risk");
@@ -31,10 +34,6 @@ export function statementView({ input }: EffectChange): Partial<EffectView> {
     ...(digest === digestOf(parameters) ? [] : [{ kind: "text", icon: "warn", text: [ownDigest] } as const]),
   ];
   return {
-    name,
-    exactName: name,
-    recorded: name,
-    sends: name,
     card: () => ({ kind: "parts", parts }),
     diff: () => [`# ${name}, digest ${digest}`, ...lines.map((line) => `+ ${line}`), ""].join("\n"),
   };

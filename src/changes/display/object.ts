@@ -1,0 +1,41 @@
+// Shows a change of one Kubernetes object.
+
+import type { PreviewedChange } from "../../core/records/object-change.ts";
+import { sidesOf } from "../../kubernetes/omitted-zeros.ts";
+import { exactDiff } from "../../kubernetes/text-diff.ts";
+import type { ChangeDisplay } from "../change-view.ts";
+import { operationLabelOf } from "../format.ts";
+import { changedFields, fieldLines, objectView } from "../object.ts";
+
+export function objectDisplay(change: PreviewedChange): ChangeDisplay {
+  const { object, operation, call } = change;
+  const { name, exactName } = objectView(change);
+  const diff = () => {
+    const { before, after } = sidesOf(change);
+    return exactDiff(name, before, after);
+  };
+  return {
+    diff,
+    card: () => ({ kind: "lines", title: `${operationLabelOf(change)} ${exactName}`, lines: fieldLines(change) }),
+    text: () => diff() || `${name}: no visible field changes`,
+    json: () => ({
+      kind: "object",
+      operation,
+      object: {
+        fullName: name,
+        cluster: object.cluster,
+        kind: object.kind.kind,
+        namespace: object.namespace,
+        name: object.name,
+        uid: object.uid,
+      },
+      // The body is left out, because it may hold Secret values, and the fields below describe its effect.
+      call: { method: call.method, path: call.path, query: call.query },
+      fields: changedFields(change).map(({ path, before, after }) => ({
+        path,
+        before: before ?? null,
+        after: after ?? null,
+      })),
+    }),
+  };
+}

@@ -1,0 +1,81 @@
+// Shows the start of a runbook or a schedule, with its steps and its next times.
+
+import { backAt } from "../../core/cron/times.ts";
+import { clockText, weekdayOf } from "../../core/cron/wall-clock.ts";
+import type { Piece, Text } from "../../core/messages/message.ts";
+import { time } from "../../core/messages/message.ts";
+import type { ApprovedStep, Repeat, RunbookChange } from "../../core/records/planned-runbook.ts";
+import { visible } from "../../core/text/visible.ts";
+import { formatDuration } from "../../core/time/duration.ts";
+import type { Timing } from "../../core/time/timing.ts";
+import { weekdayNames } from "../../core/time/weekdays.ts";
+import { shownAt } from "../../core/time/zone.ts";
+import type { ChangeDisplay } from "../change-view.ts";
+import { approvedOf, headLines, stepTitle, withoutSecrets } from "../runbook.ts";
+
+/** The card shows as many steps as are readable on a phone. The attached file has all of them. */
+const maxStepsShown = 12;
+
+export function runbookDisplay(change: RunbookChange): ChangeDisplay {
+  const shown = () => withoutSecrets(change);
+  const text = () => [...headLines(shown()), ...shown().steps.flatMap(stepInFull), ""].join("\n");
+  return {
+    card: () => ({ kind: "parts", parts: runbookCardParts(shown()) }),
+    diff: text,
+    text,
+    json: () => approvedOf(shown()),
+  };
+}
+
+function stepLines(step: ApprovedStep, position: number): readonly string[] {
+  const title = { step: `${position + 1}. `, undo: "after a failure, ", finally: "" }[step.role] + stepTitle(step);
+  return [`${title}: ${visible(step.says)}`, ...(step.today === "" ? [] : [`   today: ${visible(step.today)}`])];
+}
+
+function stepInFull(step: ApprovedStep, position: number): readonly string[] {
+  const manifest = step.work.kind === "command" ? step.work.command.typed.manifest : undefined;
+  const details = [
+    `timeout: ${formatDuration(step.timeoutMs)}, on failure: ${step.onFailure}`,
+    ...step.reach.map((one) => `may change: ${one}`),
+    ...(step.risks.length === 0 ? [] : [`permitted risks: ${step.risks.join(", ")}`]),
+    ...(manifest === undefined ? [] : JSON.stringify(JSON.parse(manifest), null, 2).split("\n")),
+  ];
+  return ["", ...stepLines(step, position), ...details.map((line) => `   ${visible(line)}`)];
+}
+
+function runbookCardParts({ steps, values, account, runbook, repeat }: RunbookChange): readonly Piece[] {
+  const given = Object.entries(values).map(([name, value]) => visible(`${name}=${value}`));
+  const version = runbook === null ? "" : `Runbook ${runbook.name}, version ${visible(runbook.version)}. `;
+  const more =
+    steps.length > maxStepsShown ? `${steps.length - maxStepsShown} more steps are in the attached file. ` : "";
+  return [
+    { kind: "code", text: [...given, ...steps.slice(0, maxStepsShown).flatMap(stepLines)].join("\n") },
+    ...(repeat === null ? [] : [{ kind: "text", text: repeatText(repeat, repeat.times) } as const]),
+    { kind: "small", text: [`${more}${version}It runs as the account ${account}.`] },
+  ];
+}
+
+export function repeatText(
+  repeat: Pick<Repeat, "timing" | "endsAt" | "missed" | "except">,
+  times: readonly number[],
+): Text {
+  return [
+    ...times.flatMap((ms, index) => [index === 0 ? "Next: " : " · ", time(ms)]),
+    times.length === 0 ? "It ends " : ". It ends ",
+    time(repeat.endsAt),
+    `. After an outage it ${repeat.missed === "skip" ? "skips what it missed" : "catches up once"}.`,
+    repeat.except === null ? "" : ` It skips the days of the calendar ${repeat.except}.`,
+    earlyBackText(repeat.timing, times),
+  ];
+}
+
+/** People read “weekdays at 20:00 until 07:00” as lasting over the weekend. */
+function earlyBackText(timing: Timing, times: readonly number[]): string {
+  const dayOf = (ms: number): number => weekdayOf(shownAt(ms, timing.zone));
+  const startDays = new Set(times.map(dayOf));
+  const back = times.map((ms) => backAt(timing, ms)).find((ms) => ms !== null && !startDays.has(dayOf(ms)));
+  if (back == null || timing.backOnDays !== undefined || !/ \* \* [^*]+$/.test(timing.cron) || times.length < 5)
+    return "";
+  const clock = clockText(shownAt(back, timing.zone));
+  return ` It also goes back on ${weekdayNames[dayOf(back)]} at ${clock}. To choose the days, write for example “until weekdays at ${clock}”.`;
+}

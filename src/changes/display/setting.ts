@@ -1,0 +1,65 @@
+// Shows a change of the bot's own settings: on or off for a halt, otherwise the changed lines.
+
+import { at, isJsonObject, type Json, type JsonObject, mapAt, numberAt } from "../../core/json/json.ts";
+import { type Piece, time } from "../../core/messages/message.ts";
+import { isHalt } from "../../core/records/halt.ts";
+import type { SettingChange } from "../../core/records/plan.ts";
+import { visible } from "../../core/text/visible.ts";
+import { withoutRunbookSecrets } from "../../kubernetes/redact-diff.ts";
+import { exactDiff } from "../../kubernetes/text-diff.ts";
+import type { ChangeDisplay } from "../change-view.ts";
+import { moreInDiff } from "../format.ts";
+import { settingView } from "../setting.ts";
+
+export function settingDisplay(change: SettingChange): ChangeDisplay {
+  const { setting, before, after } = change;
+  const { name } = settingView(change);
+  const isSwitch = isHalt(setting);
+  return {
+    card: () => ({ kind: "parts", parts: partsOf(change) }),
+    diff: () => (isSwitch ? "" : settingDiff(change)),
+    text: () => `${name}: ${after === null ? "off" : "on"}`,
+    json: () => ({ ...change, before: shownSetting(before), after: shownSetting(after) }),
+  };
+}
+
+/** The attached diff has the full change. */
+function partsOf(change: SettingChange): readonly Piece[] {
+  if (isHalt(change.setting))
+    return [{ kind: "text", text: [`Setting ${change.setting}: ${change.after === null ? "off" : "on"}`] }];
+  if (change.item !== undefined) return [itemPart(change)];
+  const lines = settingDiff(change)
+    .split("\n")
+    .filter((line) => /^[-+](?![-+]{2} )/.test(line));
+  const shown = lines.slice(0, settingLinesShown);
+  const parts: Piece[] = [{ kind: "code", text: shown.map(visible).join("\n") || "no line changes" }];
+  if (lines.length > shown.length) parts.push(moreInDiff(lines.length - shown.length));
+  return parts;
+}
+
+/** The card's title names the subject. The end time appears in each reader's time zone. */
+function itemPart({ setting, item, after }: SettingChange): Piece {
+  const says = `Setting ${setting}/${item}: ${after === null ? "off" : "on"}`;
+  const until = numberAt(after, 0, "until");
+  return { kind: "text", text: until === 0 ? [says] : [says, " until ", time(until)] };
+}
+
+const settingLinesShown = 40;
+
+/** As YAML, line by line; "" when nothing changes. */
+function settingDiff({ setting, before, after }: SettingChange): string {
+  return exactDiff(setting, settingText(before), settingText(after));
+}
+
+/** For a policy, returns the sections of the file. The plan covers its digest. */
+function settingText(value: Json): JsonObject | null {
+  if (!isJsonObject(value)) return value === null ? null : { value };
+  const shown = mapAt(shownSetting(value));
+  if (!isJsonObject(shown.source)) return shown;
+  return shown.clusterUids === undefined ? shown.source : { clusterUids: shown.clusterUids, ...shown.source };
+}
+
+function shownSetting(value: Json): Json {
+  const source = at(value, "source");
+  return isJsonObject(source) ? { ...mapAt(value), source: withoutRunbookSecrets(source) } : value;
+}

@@ -1,0 +1,39 @@
+// Shows a change of a Helm release and a commit, each with the objects that it changes.
+
+import { type CommitChange, committedObjects } from "../../core/records/git.ts";
+import type { ReleaseChange } from "../../core/records/helm.ts";
+import type { ChangeDisplay } from "../change-view.ts";
+import { commitLines, commitMeaning, commitTitle, commitView, fileLines } from "../commit.ts";
+import { chartLines, releaseMeaning, releaseView } from "../release.ts";
+import { objectDisplay } from "./object.ts";
+
+export function releaseDisplay(change: ReleaseChange): ChangeDisplay {
+  const { objects, hooks } = change;
+  const { exactName, lines } = releaseView(change);
+  const diff = () => [...objects, ...hooks].map((one) => objectDisplay(one).diff()).join("\n");
+  return {
+    diff,
+    card: () => ({ kind: "lines", title: exactName, lines: lines() }),
+    text: () => [exactName, ...chartLines(change), diff()].join("\n"),
+    json: () => ({
+      ...releaseMeaning(change),
+      objects: objects.map((one) => objectDisplay(one).json()),
+      hooks: hooks.map((one) => objectDisplay(one).json()),
+    }),
+  };
+}
+
+export function commitDisplay(change: CommitChange): ChangeDisplay {
+  const title = commitTitle(change);
+  const all = committedObjects(change);
+  const diff = () =>
+    [...change.files.flatMap(fileLines), ...commitLines(change), ...all.map((one) => objectDisplay(one).diff())].join(
+      "\n",
+    );
+  return {
+    diff,
+    card: () => ({ kind: "lines", title, lines: commitView(change).lines() }),
+    text: () => [title, diff()].join("\n"),
+    json: () => ({ ...commitMeaning(change), objects: all.map((one) => objectDisplay(one).json()) }),
+  };
+}
