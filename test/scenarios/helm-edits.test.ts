@@ -42,6 +42,7 @@ test("edits of what Helm owns", async (t) => {
   const rules = [
     { name: "no-zero", when: { risks: "scale-to-zero", names: "floor" }, deny: "It stays up." },
     { name: "no-upgrades", when: { verbs: "helm upgrade", args: { release: "pinned" } }, deny: "Not by Helm." },
+    { name: "not-typed", when: { names: "worded", if: 'typed == "helm upgrade"' }, deny: "No upgrade is typed." },
   ];
   const testEnv = await startLinkedTestEnv(t, {
     config: withRunbooks({}, rules),
@@ -54,7 +55,8 @@ test("edits of what Helm owns", async (t) => {
   const subjects = [{ apiGroup, kind: "User", name: "oidc:ana@acme.example" }];
   const roleRef = { apiGroup, kind: "Role", name: "releases" };
   objects.put({ apiVersion: `${apiGroup}/v1`, kind: "RoleBinding", metadata, roleRef, subjects });
-  for (const name of ["plain", "patched", "floor", "pinned", "fixed"]) installRelease(testEnv, webChart(name));
+  for (const name of ["plain", "patched", "floor", "pinned", "worded", "fixed"])
+    installRelease(testEnv, webChart(name));
   installRelease(testEnv, webChart("twin", { hasWorker: true }));
   await testEnv.startBot({ pace: noRateLimit });
   const ask = (text: string, user = ana) => sendCommand(testEnv, user, text);
@@ -142,6 +144,7 @@ test("edits of what Helm owns", async (t) => {
 
   await t.test("a rule on helm upgrade holds, and the patch stays possible", async () => {
     assert.match(await ask("scale pinned 3 --via helm"), /Not by Helm/);
+    assert.match(await ask("scale worded 3 --via helm"), /No upgrade is typed/);
     assert.match(await ask("scale pinned 3 --dry-run"), /from 2 to 3 replicas/);
   });
 

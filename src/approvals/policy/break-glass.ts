@@ -5,8 +5,8 @@ import { assurances, type Person } from "../../core/person.ts";
 import type { Match } from "../../core/policy/match.ts";
 import type { Place, Question } from "../../core/policy/policy.ts";
 import type { BreakGlass } from "../../core/records/break-glass.ts";
+import { helmUpgradeVerb, isEditViaHelm } from "../../core/records/helm.ts";
 import { objectChanges, type Plan, runbookChangeIn, settingChanges } from "../../core/records/plan.ts";
-import { promotionVerb } from "../../core/records/promotion.ts";
 import type { Request } from "../../core/records/request.ts";
 import { statementIn } from "../../core/records/statement.ts";
 import { type Refusal, refuse } from "../../core/refusal.ts";
@@ -46,22 +46,23 @@ export function checkBreakGlass(
 
 /** Like `checkBreakGlassScope`, but also covers the route that a typed `rollback` took. */
 export function checkBreakGlassPlan(rule: BreakGlass, plan: Plan, question: Question): Refusal | null {
-  const own =
-    questionsInScope(rule, plan, question).reduce<Refusal | null>(
-      (found, one) => found ?? checkBreakGlassScope(rule, one, plan.title),
-      null,
-    ) ?? checkSideEffects(rule, question);
+  const inScope = isEditViaHelm(plan)
+    ? checkEditViaHelm(rule, plan, question)
+    : checkBreakGlassScope(rule, asTypedRollback(rule, plan, question), plan.title);
+  const own = inScope ?? checkSideEffects(rule, question);
   // Break-glass stands for the approvals of the undo too, so it must reach that as well.
   const { title = "", questions = [] } = plan.undoIfWorse ?? {};
   return questions.reduce((found, undo) => found ?? checkBreakGlassScope(rule, { ...question, ...undo }, title), own);
 }
 
 /** Somebody who may patch in an emergency may not therefore run a chart's hooks, so an edit through Helm needs both. */
-function questionsInScope(rule: BreakGlass, plan: Plan, question: Question): readonly Question[] {
-  const { typedAs } = plan;
-  if (typedAs === undefined || ["rollback", promotionVerb].includes(typedAs.verb))
-    return [asTypedRollback(rule, plan, question)];
-  return [question, { ...question, ...typedAs }];
+function checkEditViaHelm(rule: BreakGlass, { typedAs, title }: Plan, question: Question): Refusal | null {
+  const ofTyped = checkBreakGlassScope(rule, { ...question, ...typedAs }, title);
+  const ofUpgrade =
+    checkBreakGlassScope(rule, question, title) ??
+    checkBreakGlassScope(rule, { ...question, typed: helmUpgradeVerb }, title);
+  const hint = "Wait for its approvals, or request the patch: type the command with `--via cluster`.";
+  return ofTyped ?? (ofUpgrade && { ...ofUpgrade, hint });
 }
 
 /** It must reach each command that nobody typed, as it would have to if that were a request of its own. */

@@ -3,8 +3,13 @@ import type { Json, JsonObject } from "../json/json.ts";
 import type { Locator } from "../kube/kube.ts";
 import type { Place } from "../policy/policy.ts";
 import type { PreviewedChange } from "./object-change.ts";
+import { promotionVerb } from "./promotion.ts";
 
 export const helmUpgradeVerb = "helm upgrade";
+
+/** Whether an upgrade takes the place of the typed verb's patch. A rollback or a promotion has no choice of way. */
+export const isEditViaHelm = ({ typedAs }: { readonly typedAs?: { readonly verb: string } }): boolean =>
+  typedAs !== undefined && !["rollback", promotionVerb].includes(typedAs.verb);
 
 export interface ReleaseName {
   readonly namespace: string;

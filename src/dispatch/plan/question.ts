@@ -22,7 +22,7 @@ import type { Target } from "../../core/verbs/params.ts";
 import { placesOf } from "../../kubernetes/live/places.ts";
 import type { Invoked } from "../parse/invoke.ts";
 import { type RisksAsked, risksAsked } from "./risks-asked.ts";
-import { sideEffectQuestions } from "./side-effects.ts";
+import { asTypedUpgrade, sideEffectQuestions } from "./side-effects.ts";
 import { stepQuestions, typedPlacesOf } from "./step-questions.ts";
 
 /** The part of an invocation that the policy needs. A stored one has no more than this once its verb is gone. */
@@ -67,21 +67,27 @@ export async function questionAbout(
   const typed = plan.typedAs?.verb ?? command.verb;
   const withName = (one: StepQuestion): StepQuestion => ({ ...one, args: { ...one.args, ...named } });
   const sideEffects = sideEffectQuestions({ plan, asked: command, environmentOf: where.environmentOf });
+  const ofOthers = alsoAsked(invoked, plan, about);
   const also = [
-    ...alsoAsked(invoked, plan, about).map((one) => withName({ ...one, typed })),
+    ...ofOthers.map((one) => withName({ ...one, typed })),
     // A runbook's rules restrict its side effects, and relax none.
     ...sideEffects,
     ...(asked.runbook === undefined ? [] : sideEffects.map(withName)),
   ];
   const ofRunbook = procedure === undefined ? [] : stepQuestions(procedure);
   const ofUndo = plan.undoIfWorse?.questions ?? [];
-  const steps = [...also, ...(plan.typedAs === undefined ? [] : [withName(plan.typedAs)]), ...ofRunbook, ...ofUndo];
   const intent = command.verb === helmUpgradeVerb ? "apply" : invoked.action.intent;
-  const ofPlan = impliedByPlan(plan, { ...command, intent }, where.environmentOf);
+  const ofPlan = impliedByPlan(plan, { ...command, intent }, where.environmentOf).map((one) => ({
+    ...one,
+    args: { ...one.args, ...named },
+  }));
+  const own = { ...command, ...about, step: command.verb, verbKind: "change", implied: ofPlan } as const;
+  const ofTyped = [plan.typedAs ?? [], asTypedUpgrade(plan, [own, ...ofOthers])].flat().map(withName);
+  const steps = [...also, ...ofTyped, ...ofRunbook, ...ofUndo];
   // A typed verb that has a step of its own is asked about its target, and not about all objects of a release.
   const words = [invoked.action.name === plan.typedAs?.verb ? undefined : invoked.action.name, plan.typedWord];
   const implied = [
-    ...ofPlan.map((one) => ({ ...one, args: { ...one.args, ...named } })),
+    ...ofPlan,
     ...withTypedPlaces([], command, typedPlacesOf(procedure?.steps ?? [])),
     ...typedWordQuestions(words, { ...command, ...about }, base(invoked, asked).args),
   ];

@@ -8,7 +8,7 @@ import { exactName, fullName } from "../../core/kube/kube.ts";
 import type { StepQuestion } from "../../core/policy/policy.ts";
 import type { RiskFact, RiskKind } from "../../core/policy/risk.ts";
 import { type CommitChange, commitIn } from "../../core/records/git.ts";
-import { releaseIn, type SameAs } from "../../core/records/helm.ts";
+import { helmUpgradeVerb, isEditViaHelm, releaseIn, type SameAs } from "../../core/records/helm.ts";
 import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
 import { promotionVerb } from "../../core/records/promotion.ts";
@@ -107,6 +107,11 @@ function ofUpgradeForEdits(context: Context): readonly StepQuestion[] {
       .filter((one) => one.verb !== "apply" && !isAskedFor(one, asked))
       .map((one) => asTyped(context, change, { ...one, cause: `The upgrade also changes ${change.object.name}` })),
   );
+}
+
+/** What a rule relaxes for `typed == "scale"` must not let a chart's hooks run, so these are asked once more. */
+export function asTypedUpgrade(plan: Pick<Plan, "typedAs">, asked: readonly StepQuestion[]): readonly StepQuestion[] {
+  return isEditViaHelm(plan) ? asked.map((one) => ({ ...one, typed: helmUpgradeVerb })) : [];
 }
 
 const ofScaling: readonly RiskKind[] = ["scale-to-zero", "scale-down", "data-loss"];

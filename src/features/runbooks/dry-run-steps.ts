@@ -22,6 +22,7 @@ import { asAccount } from "../../dispatch/decide/requester.ts";
 import { verbOf } from "../../dispatch/hooks.ts";
 import { aboutPlan, alsoAsked, questionOfRead, whereOf, withoutDocuments } from "../../dispatch/plan/question.ts";
 import { ReadsOnce } from "../../dispatch/plan/reads-once.ts";
+import { asTypedUpgrade } from "../../dispatch/plan/side-effects.ts";
 import { readLive } from "../../kubernetes/live/live.ts";
 import { checkGateOpen } from "./gate.ts";
 import { readMetric } from "./metric.ts";
@@ -290,7 +291,10 @@ function changing(
   };
   const others = alsoAsked({ action, invocation: { verb, args } }, plan, about);
   const typed = plan.typedAs?.verb ?? verb;
-  const alsoAsks = [others, plan.typedAs ?? []].flat().map((one) => ({ ...one, step: asks.step, typed }));
+  const alsoAsks = [
+    ...[others, plan.typedAs ?? []].flat().map((one) => ({ ...one, typed })),
+    ...asTypedUpgrade(plan, [asks, ...others]),
+  ].map((one) => ({ ...one, step: asks.step }));
   return {
     step: { ...step, risks: about.risks.toSorted(), asks, ...(alsoAsks.length === 0 ? {} : { alsoAsks }) },
     risks,

@@ -54,12 +54,12 @@ function withExceptions({ question: direct }: Planned, way: Way): Question {
   return { ...asPartOf(way, direct), steps: (direct.steps ?? []).map((step) => asPartOf(way, step)) };
 }
 
-function asPartOf<Q extends Question | StepQuestion>({ question: way }: Way, direct: Q) {
+function asPartOf<Q extends Question | StepQuestion>({ question: way, command }: Way, direct: Q) {
   const { newRisks: _, cataloguedRisks: __, ...rest } = direct;
   return {
     ...rest,
-    // “`typed` is the verb that was typed”, whatever the plan is decided as.
-    typed: way.typed ?? way.verb,
+    // “`typed` is the verb that was typed”, whatever the plan is decided as. `--via helm` has no such exception.
+    ...(!command.endsWith("--via helm") && { typed: way.typed ?? way.verb }),
     // “`risks` matches every risk of the plan”, also one of another object.
     risks: way.risks,
     ...(way.newRisks && { newRisks: way.newRisks }),
