@@ -1,11 +1,19 @@
 // Checks that this replica's version knows a request's verb, since two versions share the store during an upgrade.
+import { helmUpgradeVerb, releaseIn } from "../core/records/helm.ts";
+import type { PlannedChange } from "../core/records/plan.ts";
 import type { Request } from "../core/records/request.ts";
+import type { AnyAction } from "../core/verbs/action.ts";
 import type { Deps } from "./deps.ts";
 import { verbOf } from "./hooks.ts";
 
 /** Returns why the request must wait for another version, or null if this one can run it. */
 export function versionMismatch(deps: Pick<Deps, "verbs" | "features">, { invocation, plan }: Request): string | null {
   const action = verbOf(deps, invocation.verb);
-  if (action !== undefined && plan.schema <= (action.schema ?? 1)) return null;
+  if (action !== undefined && plan.schema <= planSchema(action, plan.changes)) return null;
   return `waiting for a replica of another version: this one does not know this “${invocation.verb}”`;
+}
+
+/** An older replica would plan another verb's Helm upgrade again as a patch, so such a plan counts one higher. */
+export function planSchema({ name, schema = 1 }: AnyAction, changes: readonly PlannedChange[]): number {
+  return name !== helmUpgradeVerb && releaseIn(changes)?.action === "upgrade" ? schema + 1 : schema;
 }

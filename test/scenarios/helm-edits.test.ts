@@ -22,7 +22,7 @@ import {
   waitForRunText,
   withRunbooks,
 } from "../support/runbooks.ts";
-import { ana, ben, startTestEnv, type TestEnv, writesOf } from "../support/test-env.ts";
+import { ana, ben, startTestEnv, type TestEnv, withStore, writesOf } from "../support/test-env.ts";
 import { makeAdmin, makeBotAdmin, workload } from "./ways/stage.ts";
 
 const apiGroup = "rbac.authorization.k8s.io";
@@ -166,6 +166,13 @@ test("edits of what Helm owns", async (t) => {
   await t.test("--via helm is never a patch", async () => {
     assert.match(await ask("scale cart 7 --via helm"), /can.t go through Helm/);
     assert.match(await ask("scale plain 3 --via git"), /--via takes helm or cluster/);
+  });
+
+  await t.test("an upgrade has a schema that a replica which would patch leaves to a newer one", async () => {
+    await testEnv.stopBot();
+    const all = await withStore(testEnv.directory, (store) => store.requests.list({ states: ["done"], limit: 10 }));
+    const schemas = new Set(all.map(({ plan }) => `${plan.changes[0]?.kind} ${plan.schema}`));
+    assert.deepEqual(schemas, new Set(["object 1", "release 2"]));
   });
 });
 

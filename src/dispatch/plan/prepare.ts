@@ -17,6 +17,7 @@ import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { CommandContext } from "../../core/verbs/context.ts";
 import type { Deps } from "../deps.ts";
+import { planSchema } from "../known-version.ts";
 import { checkVia } from "./check-via.ts";
 import { askOwners } from "./owners.ts";
 import { planDigest } from "./plan-digest.ts";
@@ -111,7 +112,7 @@ function complete({ action, draft, changes, key, identities }: Parts): Plan {
   const risks = sortRisks([...riskFactsOf(changes, draft.access), ...withoutSparedBudgets(draft.risks, changes)]);
   const meaning = {
     verb: action.name,
-    schema: action.schema ?? 1,
+    schema: planSchema(action, changes),
     changes,
     goals: draft.goals,
     risks,
