@@ -116,6 +116,11 @@ test("without anybody named, nobody's groups count and the plan says so", async 
   );
 });
 
+test("--via helm is left to the running bot", async () => {
+  const ran = await plan("scale", "production:shop/cart", "4", "--via", "helm", "--as", "U0ANA0001");
+  assert.match(`${ran.out}${ran.err}`, /Only the running bot can plan --via helm/);
+});
+
 test("the terminal shows the whole diff, the undo and the risk facts", async () => {
   const ran = await plan("scale", "production:shop/cart", "0", "--as", "U0ANA0001");
   assert.match(ran.out, /undo {5}Scale back to 3/);

@@ -83,7 +83,8 @@ async function planDirectly({ config }: Planning, ports: Ports, input: PlanInput
 async function planOf(deps: Planning, ports: Ports, input: PlanInput): Promise<Plan | Refusal> {
   const { action, commandContext } = input;
   const decide = (context: CommandContext) => observeAndDecide(ports, { ...input, commandContext: context });
-  const routed = checkVia(input, await routeEdits(ports, { ...input, decide }, await planDirectly(deps, ports, input)));
+  const direct = await planDirectly(deps, ports, input);
+  const routed = checkVia(ports, input, await routeEdits(ports, { ...input, decide }, direct));
   if (isRefusal(routed)) return routed;
   const { draft, changes } = routed;
   const ownerNotes = await askOwners(ports.clusters, { changes, risks: draft.risks }, commandContext);

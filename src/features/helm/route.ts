@@ -62,6 +62,6 @@ const leavesReplicasOpen = ({ declared }: OwningRelease, { edits }: HelmEdit): b
 function withWayOut(refusal: Refusal, edit: HelmEdit): Refusal {
   const direct = isRefusal(edit.direct) ? null : otherWay(edit, "cluster");
   if (direct === null) return refusal;
-  const hint = `${refusal.hint} To change only the cluster: \`/ops ${direct.command}\``.trim();
+  const hint = `${refusal.hint}\nTo change only the cluster: \`/ops ${direct.command}\``.trim();
   return { ...refusal, hint, choices: [...(refusal.choices ?? []), direct] };
 }
