@@ -47,6 +47,7 @@ export async function openGitOpsContext(kubeconfig: string, repository: Reposito
     if (isRefusal(answer) || answer.kind !== "answer") return "no answer";
     return answer.status < 300 || answer.status === 409 ? null : textAt(answer.body, "message");
   };
+  const applied = new Map<string, JsonObject>();
   return {
     repository,
     get,
@@ -61,15 +62,21 @@ export async function openGitOpsContext(kubeconfig: string, repository: Reposito
       );
       if (complaint !== null) throw new Error(complaint);
     },
-    apply: (wanted: JsonObject, fieldManager: string) =>
-      send(objectPath(wanted), wanted, { fieldManager, force: "true" }),
-    /** Fields that the repository leaves out are no drift. */
+    async apply(wanted: JsonObject, fieldManager: string) {
+      const complaint = await send(objectPath(wanted), wanted, { fieldManager, force: "true" });
+      if (complaint === null) applied.set(objectPath(wanted), wanted);
+      return complaint;
+    },
+    /** Fields that the repository leaves out are no drift, unless it had them when it was last applied. */
     async compare(wanted: JsonObject) {
+      const last = applied.get(objectPath(wanted)) ?? wanted;
       const live = await get(objectPath(wanted));
       const counts = ["replicas", "updatedReplicas", "availableReplicas"].map((key) => at(live, "status", key));
       const isObserved = at(live, "status", "observedGeneration") === at(live, "metadata", "generation");
       return {
-        isSame: fieldDifferences(wanted, live).every(({ before }) => before === undefined),
+        isSame:
+          fieldDifferences(wanted, live).every(({ before }) => before === undefined) &&
+          fieldDifferences(last, wanted).every(({ after }) => after !== undefined),
         isHealthy:
           wanted.kind !== "Deployment" ||
           (isObserved && counts.every((count) => count === numberAt(live, -1, "spec", "replicas"))),

@@ -42,31 +42,19 @@ test("a value is replaced by kubectl's patch, and by a JSON patch in a custom ki
   });
 });
 
-test("an item is added at the end of its list, which is created if need be", () => {
-  const variable = (one: typeof a) => [[...app, "env", { name: one.name }], one] as const;
-  assert.deepEqual(bodyFor(workload({}), [variable(a), variable(b)]), [
-    isApp,
-    { op: "add", path: `${pointer}/env`, value: [a] },
-    isApp,
-    { op: "add", path: `${pointer}/env/-`, value: b },
-  ]);
-  assert.deepEqual(bodyFor(workload({ resources: {} }), [[[...app, "resources", "limits", "memory"], "1Gi"]]), [
-    isApp,
-    { op: "add", path: `${pointer}/resources/limits`, value: { memory: "1Gi" } },
-  ]);
-});
-
-test("a removal tests the item's name, at the index that it has by then", () => {
-  const removals = [a, b].map(({ name }) => [[...app, "env", { name }], undefined] as const);
-  const removal = (value: string) => [
-    isApp,
-    { op: "test", path: `${pointer}/env/0/name`, value },
-    { op: "remove", path: `${pointer}/env/0` },
-  ];
-  assert.deepEqual(bodyFor(workload({ env: [a, b] }), removals), [...removal("A"), ...removal("B")]);
-  assert.deepEqual(bodyFor({ data: { "a/b~": "1" } }, [[["data", "a/b~"], undefined]], ""), [
-    { op: "remove", path: "/data/a~1b~0" },
-  ]);
+test("what is added or removed goes into a merge patch, with a new item at the end of its list", () => {
+  const variable = (name: string, value?: Json) => [[...app, "env", { name }], value] as const;
+  assert.deepEqual(bodyFor(workload({ env: [a] }), [variable("B", b)]), workload({ env: [a, b] }));
+  assert.deepEqual(bodyFor(workload({ env: [a, b] }), [variable("A"), variable("B")]), workload({}));
+  assert.deepEqual(
+    bodyFor(workload({}), [[[...app, "resources", "limits", "memory"], "1Gi"]]),
+    workload({ resources: { limits: { memory: "1Gi" } } }),
+  );
+  const keys = [
+    [["data", "old"], undefined],
+    [["data", "new"], "3"],
+  ] as const;
+  assert.deepEqual(bodyFor({ data: { old: "1", kept: "2" } }, keys, ""), { data: { old: null, new: "3" } });
 });
 
 test("the edits between two objects lead from one to the other, and their inverse leads back", () => {

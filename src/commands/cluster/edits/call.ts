@@ -1,21 +1,27 @@
 // Turns edits into the call that makes them in the cluster.
 
-import { jsonPatch, patchOf } from "../../../changes/drafts/change.ts";
+import { jsonPatch, mergePatch, patchOf } from "../../../changes/drafts/change.ts";
 import type { Json, JsonObject } from "../../../core/json/json.ts";
 import { isBuiltInGroup } from "../../../core/policy/built-in-groups.ts";
 import type { Edit, FieldPath } from "../../../core/records/edit.ts";
 import type { ObjectChange } from "../../../core/records/object-change.ts";
 import { applyEdits, indexIn, isScalar, valueAt } from "../../../kubernetes/edits.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
+import { mergePatchOf } from "../../../kubernetes/merge-patch.ts";
 
 /**
- * Sends a strategic merge patch as kubectl does, where that only replaces values. All else is a JSON patch: custom
- * kinds take no strategic one, and it would put a new item at the head of its list.
+ * Each call has the same result whether or not the edits are made already, so an undo can be dry-run before its change.
+ * Values are replaced as kubectl does it. What adds or removes is a merge patch, which holds whole lists.
  */
 export function changeForEdits(live: Live, edits: readonly Edit[]): ObjectChange {
-  if (isBuiltInGroup(live.ref.kind.group) && edits.every((edit) => replacesValue(live.object, edit)))
-    return patchOf(live, applyEdits({}, edits));
-  const body = edits.flatMap((edit, index) => operations(applyEdits(live.object, edits.slice(0, index)), edit));
+  const { object, ref } = live;
+  if (!edits.every((edit) => replacesValue(object, edit))) {
+    const change = patchOf(live, mergePatchOf(object, applyEdits(object, edits)));
+    return { ...change, call: { ...change.call, contentType: mergePatch } };
+  }
+  if (isBuiltInGroup(ref.kind.group)) return patchOf(live, applyEdits({}, edits));
+  // Custom kinds take no strategic merge patch.
+  const body = edits.flatMap((edit) => operations(object, edit));
   const change = patchOf(live, {});
   return { ...change, call: { ...change.call, contentType: jsonPatch, body, guard: "json-patch-test" } };
 }
@@ -31,27 +37,21 @@ function replacesValue(object: JsonObject, { path, after }: Edit): boolean {
 }
 
 /** Tests the name of each item on the way, because the patch reaches it by its index. */
-function operations(object: JsonObject, edit: Edit): readonly Json[] {
-  const missing = edit.path.findIndex((_, index) => valueAt(object, edit.path.slice(0, index + 1)) === undefined);
-  if (missing >= 0 && edit.after === undefined) return [];
-  const path = missing < 0 ? edit.path : edit.path.slice(0, missing + 1);
+function operations(object: JsonObject, { path, after = null }: Edit): readonly Json[] {
   const tests = path.flatMap((step, index) =>
-    typeof step === "object" && index !== missing
+    typeof step === "object"
       ? [{ op: "test", path: `${pointer(object, path.slice(0, index + 1))}/name`, value: step.name }]
       : [],
   );
-  if (edit.after === undefined) return [...tests, { op: "remove", path: pointer(object, path) }];
-  // In a list, `add` would insert.
-  const op = missing < 0 && typeof path.at(-1) !== "string" ? "replace" : "add";
-  return [...tests, { op, path: pointer(object, path), value: valueAt(applyEdits(object, [edit]), path) ?? null }];
+  return [...tests, { op: "add", path: pointer(object, path), value: after }];
 }
 
-/** RFC 6901. `-` is the end of a list. */
+/** RFC 6901. */
 function pointer(object: JsonObject, path: FieldPath): string {
-  const tokens = path.map((step, depth) => {
-    if (typeof step === "string") return step.replaceAll("~", "~0").replaceAll("/", "~1");
-    const index = indexIn(valueAt(object, path.slice(0, depth)), step);
-    return index < 0 ? "-" : index;
-  });
+  const tokens = path.map((step, depth) =>
+    typeof step === "string"
+      ? step.replaceAll("~", "~0").replaceAll("/", "~1")
+      : indexIn(valueAt(object, path.slice(0, depth)), step),
+  );
   return `/${tokens.join("/")}`;
 }
