@@ -1,0 +1,184 @@
+// Tries every verb that edits on every owner, with its undo and with its automatic undo.
+
+import assert from "node:assert/strict";
+import { after, test } from "node:test";
+import { parse, stringify } from "yaml";
+import { rolloutDefinition } from "../../demo/cluster/seed/rollouts.ts";
+import { applicationOf, manifestPath } from "../../demo/git/seed.ts";
+import { appsNamespace } from "../../demo/gitops/seed.ts";
+import { pressablesOf } from "../../demo/slack/block-ids.ts";
+import type { Message } from "../../demo/slack/records.ts";
+import { verbs, verbTraits } from "../../src/commands/index.ts";
+import { at, type Json, type JsonObject, listAt, numberAt, textAt } from "../../src/core/json/json.ts";
+import { undoIfWorseParam } from "../../src/core/records/auto-undo.ts";
+import { podSpecPath } from "../../src/core/records/edit.ts";
+import { viaParam } from "../../src/core/verbs/via.ts";
+import { applyEdits } from "../../src/kubernetes/edits.ts";
+import { approve, requestChange } from "../support/chat.ts";
+import { startCommitRuns, waitFor } from "../support/commit-runs.ts";
+import { installRelease, storedRelease, useFakeHelm } from "../support/helm-release.ts";
+import { loglevel } from "../support/next-verb.ts";
+import { startStaging } from "../support/promotion.ts";
+import { withFastTime } from "../support/scenario-steps.ts";
+import { ana, ben } from "../support/test-env.ts";
+import { cardSaying, crashOnePod } from "../support/undo-if-worse.ts";
+import { makeBotAdmin } from "./ways/stage.ts";
+
+// The verb's line in the registry.
+(verbs as Map<string, unknown>).set(loglevel.name, loglevel);
+Object.assign(verbTraits, { [loglevel.name]: { intent: loglevel.intent, usableBy: [], stops: false } });
+
+interface Row {
+  /** NAME stands for the workload. */
+  readonly command: string;
+  /** What the workload has afterwards, as `stateIn` writes it. */
+  readonly gives: string;
+  /** A command that gives the verb something to change. */
+  readonly first?: string;
+  readonly kind?: "Rollout";
+  /** Helm's release keeps its values. */
+  readonly isNeverByHelm?: true;
+}
+
+const imagePath = [...podSpecPath, "containers", 0, "image"];
+const release = "set image NAME app=registry.example/web:v2";
+const rows: Readonly<Record<string, readonly Row[]>> = {
+  "set image": [{ command: release, gives: "v2 x2" }],
+  scale: [{ command: "scale NAME 3", gives: "v1 x3" }],
+  resize: [{ command: "resize NAME to 1", gives: "v1 x1" }],
+  promotion: [{ command: "promote NAME to production", gives: "v2 x2" }],
+  rollback: [{ first: release, command: "rollback NAME", gives: "v1 x2" }],
+  undo: [{ first: release, command: "undo NAME", gives: "v1 x2", kind: "Rollout", isNeverByHelm: true }],
+  loglevel: [
+    { command: "loglevel NAME debug", gives: "v1 x2 debug" },
+    { first: "loglevel NAME info", command: "loglevel NAME none", gives: "v1 x2" },
+  ],
+};
+
+const owners = ["cluster", "Helm", "Git"] as const;
+const cases = Object.entries(rows)
+  .flatMap(([verb, all]) => all.flatMap((row) => owners.map((owner) => ({ ...row, verb, owner }))))
+  .map((one, index) => ({ ...one, name: `web${index + 10}` }));
+type Case = (typeof cases)[number];
+
+function workload({ name, kind }: Case, { tag = "v1", replicas = 2 as Json, more = {} } = {}): JsonObject {
+  const containers = [{ name: "app", image: `registry.example/web:${tag}`, ...more }];
+  const template = { metadata: { labels: { app: name } }, spec: { containers } };
+  return {
+    apiVersion: kind === undefined ? "apps/v1" : "argoproj.io/v1alpha1",
+    kind: kind ?? "Deployment",
+    metadata: { name, namespace: "shop" },
+    spec: { replicas, selector: { matchLabels: { app: name } }, template, ...(kind && { strategy: { canary: {} } }) },
+  };
+}
+
+useFakeHelm({ after });
+const staging = await startStaging({ after });
+for (const one of cases.filter(({ verb }) => verb === "promotion"))
+  staging.cluster.objects.put(workload(one, { tag: "v2" }));
+staging.cluster.advance(5_000);
+const env = await startCommitRuns({ delivery: "commit", config: staging.config });
+makeBotAdmin(env);
+env.cluster.objects.put(rolloutDefinition);
+await env.start();
+
+/** Hands the workload to its owner, and resolves when it runs. */
+async function install(one: Case): Promise<void> {
+  const { name, owner } = one;
+  if (owner === "cluster") env.cluster.objects.put(workload(one));
+  if (owner === "Helm") {
+    const more = { env: "{{ toJson .Values.env }}" };
+    const objects = [workload(one, { tag: "{{ .Values.tag }}", replicas: "{{ toJson .Values.replicas }}", more })];
+    const defaults = { tag: "v1", replicas: 2, env: [{ name: "MODE", value: "web" }] };
+    installRelease(env, { name, namespace: "shop", objects, defaults });
+  }
+  if (owner === "Git") {
+    env.repository.push("main", { [manifestPath(name)]: stringify(workload(one)) });
+    env.cluster.objects.put(applicationOf(name, "automated"));
+    await env.settled(name);
+  }
+  await waitFor("its pods", () => numberAt(liveOf(one), 0, "status", "availableReplicas") === 2);
+  await env.idle();
+}
+
+function stateIn(object: Json | undefined): string {
+  const container = at(object, "spec", "template", "spec", "containers", 0);
+  const variables = listAt(container, "env").flatMap((one) =>
+    at(one, "name") === "LOG_LEVEL" ? textAt(one, "value") : [],
+  );
+  return [/:(v\d)/.exec(textAt(container, "image"))?.[1], `x${at(object, "spec", "replicas")}`, ...variables].join(" ");
+}
+
+const liveOf = ({ name, kind }: Case) =>
+  env.cluster.objects.get({ kind: kind ?? "Deployment", namespace: "shop", name });
+
+function statesOf(one: Case) {
+  const declared = {
+    cluster: () => liveOf(one),
+    Helm: () => parse(storedRelease(env, "shop", one.name).manifest),
+    Git: () => parse(env.repository.read("main", manifestPath(one.name)) ?? ""),
+  };
+  return { cluster: stateIn(liveOf(one)), owner: stateIn(declared[one.owner]()) };
+}
+
+function typed({ name, kind, owner }: Case, command: string): string {
+  const action = [...verbs.values()].find((one) => command.startsWith(`${one.name} `));
+  const via = owner === "Helm" && viaParam in (action?.params ?? {}) ? " --via helm" : "";
+  return `${command.replace("NAME", `${command.startsWith("promote") ? "" : "production:"}shop/${kind ? "rollout/" : ""}${name}`)}${via}`;
+}
+
+async function run(command: string): Promise<Message> {
+  const card = await requestChange(env, ana, command);
+  await approve(env, ben, card);
+  assert.match(await cardSaying(env, card, /done and verified|failed|not confirmed/i), /done and verified/i);
+  return env.slack.messages(card.channel).find(({ ts }) => ts === card.ts) ?? card;
+}
+
+test("each verb that edits has a row", () => {
+  const editing = [...verbs.values()].filter(({ edits }) => edits !== undefined).map(({ name }) => name);
+  assert.deepEqual(editing.toSorted(), Object.keys(rows).toSorted());
+});
+
+for (const one of cases)
+  test(`${one.command}, and its undo, where the owner is ${one.owner}`, async (t) => {
+    await install(one);
+    // Each app that stays costs the fake Argo CD time in every round.
+    if (one.owner === "Git")
+      t.after(() => env.cluster.objects.delete({ kind: "Application", namespace: appsNamespace, name: one.name }));
+    // A rollback goes through Helm only where Helm wrote last, and the fake one does not name itself as the manager.
+    if (one.owner === "Helm" && one.verb === "rollback") {
+      const written = applyEdits(liveOf(one) ?? {}, [{ path: imagePath, after: "registry.example/web:v2" }]);
+      env.cluster.objects.put(written, "helm");
+    }
+    if (one.first !== undefined) await run(typed(one, one.first));
+    const before = statesOf(one);
+    const card = await run(typed(one, one.command));
+    const isKept = one.owner === "Helm" && one.isNeverByHelm;
+    assert.deepEqual(statesOf(one), { cluster: one.gives, owner: isKept ? before.owner : one.gives });
+    const undo = pressablesOf(card.blocks).find(({ label }) => label === "Plan the undo");
+    await run(undo?.value.replace(" --dry-run", "") ?? assert.fail("the card offers no undo"));
+    assert.deepEqual(statesOf(one), before);
+    if (!(undoIfWorseParam in (verbs.get(one.verb)?.params ?? {}))) return;
+
+    await t.test("and with --undo-if-worse", async () => {
+      const watched = await run(`${typed(one, one.command)} --undo-if-worse`);
+      assert.deepEqual(statesOf(one), { cluster: one.gives, owner: one.gives });
+      crashOnePod(env, one.name);
+      await withFastTime(env.clock, cardSaying(env, watched, /Undone and verified by r-/));
+      assert.deepEqual(statesOf(one), before);
+    });
+  });
+
+test("while Git is ahead, the undo of a Rollout returns to the revision that runs", async () => {
+  const row = cases.find(({ verb, owner }) => verb === "undo" && owner === "Git") ?? assert.fail();
+  const one = { ...row, name: "ahead" };
+  await install(one);
+  await run(typed(one, release));
+  const letArgoGo = await env.holdArgo();
+  env.repository.push("main", { [manifestPath(one.name)]: stringify(workload(one, { tag: "v3" })) });
+  const done = run(typed(one, one.command));
+  await waitFor("the commit", () => statesOf(one).owner !== "v3 x2");
+  letArgoGo();
+  await done;
+  assert.deepEqual(statesOf(one), { cluster: "v2 x2", owner: "v2 x2" });
+});

@@ -1,0 +1,52 @@
+// A verb that only tests know. It shows all that a new verb needs to work with every owner, and with its undo.
+
+import { patchRollouts } from "../../src/changes/drafts/argo-rollout.ts";
+import { formatObjectInProse } from "../../src/changes/drafts/change.ts";
+import { editDraft } from "../../src/commands/cluster/edits/draft.ts";
+import { patchWorkloads } from "../../src/commands/cluster/rights/access.ts";
+import { workloads } from "../../src/commands/cluster/workloads/workloads.ts";
+import { textAt } from "../../src/core/json/json.ts";
+import { fullName } from "../../src/core/kube/kube.ts";
+import { podSpecPath } from "../../src/core/records/edit.ts";
+import { defineChange } from "../../src/core/verbs/action.ts";
+import { target, word } from "../../src/core/verbs/params.ts";
+import { undoIfWorseFlag } from "../../src/core/verbs/undo-if-worse.ts";
+import { viaFlag } from "../../src/core/verbs/via.ts";
+import { readWithRollouts } from "../../src/kubernetes/live/with-rollouts.ts";
+
+const name = "LOG_LEVEL";
+const path = [...podSpecPath, "containers", { name: "app" }, "env", { name }];
+
+export const loglevel = defineChange({
+  name: "loglevel",
+  intent: "other",
+  usableBy: [],
+  stops: false,
+  schema: 1,
+  access: [...patchWorkloads, patchRollouts],
+  edits: podSpecPath,
+  summary: "Set or remove the log level",
+  examples: ["loglevel checkout debug", "loglevel checkout none"],
+  params: {
+    target: target({ kinds: workloads, scope: "object", summary: "the workload" }),
+    level: word({ usage: "LEVEL", summary: "the level, or none" }),
+    via: viaFlag,
+    undoIfWorse: undoIfWorseFlag,
+  },
+  needs: ["clusters"],
+  observe: ({ clusters }, args) => readWithRollouts(clusters, args.target),
+  decide: (live, { level }, context) =>
+    editDraft(
+      {
+        live,
+        wanted: [{ path, after: level === "none" ? undefined : { name, value: level } }],
+        title: () => `Set the log level of ${formatObjectInProse(live.ref)} to ${level}`,
+        undo: ([back]) => {
+          const args = { target: fullName(live.ref), level: textAt(back?.after, "value") || "none" };
+          return { invocation: { verb: "loglevel", args }, says: `Set it to ${args.level} again` };
+        },
+        alreadySo: `The log level of ${fullName(live.ref)} is ${level} already.`,
+      },
+      context,
+    ),
+});
