@@ -25,7 +25,7 @@ import type { Renderer } from "../core/ports/rendering.ts";
 import type { AuditView } from "../core/ports/requests.ts";
 import type { Spans } from "../core/ports/spans.ts";
 import type { Statements } from "../core/ports/statements.ts";
-import type { Store } from "../core/ports/store.ts";
+import type { Store, Tx } from "../core/ports/store.ts";
 import type { VoteInput } from "../core/ports/surface.ts";
 import type { Systems } from "../core/ports/systems.ts";
 import type { TemporaryThing } from "../core/records/access.ts";
@@ -118,6 +118,8 @@ export interface Messages {
   cardOf(deps: Deps, request: Request, state: { halted: Json | null }): OutboxMessage;
   replacedCardOf(request: Request, changed: readonly string[]): OutboxMessage;
   troubleNotice(deps: Deps, request: Request): OutboxMessage;
+  /** Queues the last edit of the answer that announced the request. */
+  closeAnnouncement(tx: Tx, request: Request): Promise<void>;
   /** Queues the card with its possible approvers or its progress, in a transaction of its own. */
   refreshCard(deps: Deps, request: Request, progress: Progress | null): Promise<void>;
 }

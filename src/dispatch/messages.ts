@@ -3,7 +3,16 @@
 import { troubleNotice } from "./after-change/notice.ts";
 import type { Messages } from "./deps.ts";
 import { auditLine } from "./render/audit-line.ts";
+import { closeAnnouncement } from "./request/announcement.ts";
 import { cardOf, messagesOf, replacedCardOf } from "./request/messages.ts";
 import { refreshCard } from "./request/refresh-card.ts";
 
-export const messages: Messages = { auditLine, cardOf, messagesOf, refreshCard, replacedCardOf, troubleNotice };
+export const messages: Messages = {
+  auditLine,
+  cardOf,
+  closeAnnouncement,
+  messagesOf,
+  refreshCard,
+  replacedCardOf,
+  troubleNotice,
+};

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { type TestContext, test } from "node:test";
 import type { Store } from "../../src/core/ports/store.ts";
 import { identitiesIn, withIdentity } from "../../src/core/records/cluster-identity.ts";
-import { knownClustersIn } from "../../src/core/records/known-clusters.ts";
+import { knownClustersIn } from "../../src/core/records/stored-clusters.ts";
 import { followRenames } from "../../src/dispatch/renames/follow.ts";
 import { manualClock, temporaryStore } from "../store/samples.ts";
 import { depsOn } from "./on-store.ts";

@@ -1,12 +1,8 @@
 // Reports what a renamed or removed cluster keeps and loses, also where no card has said it.
 import { identitiesIn } from "../../core/records/cluster-identity.ts";
 import { formatFrozenScope, type StoredFreeze } from "../../core/records/freezes.ts";
-import {
-  configuredClusters,
-  type KnownCluster,
-  knownClustersIn,
-  selectsNoCluster,
-} from "../../core/records/known-clusters.ts";
+import { type KnownCluster, selectsNoCluster } from "../../core/records/known-clusters.ts";
+import { configuredClusters, knownClustersIn } from "../../core/records/stored-clusters.ts";
 import { readStoredFreezes } from "../../core/records/stored-freezes.ts";
 import { dayMs } from "../../core/time/duration.ts";
 import { systemClock } from "../../core/time/system-clock.ts";

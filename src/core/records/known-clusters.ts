@@ -1,8 +1,7 @@
 // The stored meaning of the cluster names in freezes, grants, watches and other records.
 import type { ClusterName } from "../ids.ts";
-import { at, type Json, listAt, numberAt, textAt } from "../json/json.ts";
+import { at } from "../json/json.ts";
 import { matchesAnyWildcard } from "../text/glob.ts";
-import type { ClusterIdentities } from "./cluster-identity.ts";
 
 export type KnownCluster = {
   readonly name: string;
@@ -14,29 +13,6 @@ export type KnownCluster = {
   /** The audit log's description of its last change, for `doctor`. */
   readonly change?: { readonly at: number; readonly says: string; readonly level: "ok" | "warn" };
 };
-
-/** Reads the setting `known-clusters`. Empty until a start of this version has stored it. */
-export function knownClustersIn(stored: Json): readonly KnownCluster[] {
-  return listAt(stored).map((one) => {
-    const says = textAt(one, "change", "says");
-    const level = textAt(one, "change", "level") === "ok" ? "ok" : "warn";
-    return {
-      name: textAt(one, "name"),
-      environment: textAt(one, "environment"),
-      uid: textAt(one, "uid"),
-      ...(at(one, "isRemoved") === true && { isRemoved: true }),
-      ...(says !== "" && { change: { at: numberAt(one, 0, "change", "at"), says, level } }),
-    };
-  });
-}
-
-/** The clusters of a policy's source, each with the uid that is accepted for its name. */
-export function configuredClusters(source: Json, identities: ClusterIdentities): readonly KnownCluster[] {
-  return listAt(source, "clusters").map((one) => {
-    const name = textAt(one, "name");
-    return { name, environment: textAt(one, "environment"), uid: identities.get(name)?.uid ?? "" };
-  });
-}
 
 /** The configured clusters that have not answered yet, and so may be this removed one. */
 function possibleSuccessors(all: readonly KnownCluster[], name: string): readonly KnownCluster[] {

@@ -7,7 +7,7 @@ import type { Calendar } from "../../core/policy/policy.ts";
 import type { Clock } from "../../core/ports/clock.ts";
 import type { CalendarWindow, Freezes, FreezesNow } from "../../core/ports/freezes.ts";
 import type { Job, Store } from "../../core/ports/store.ts";
-import { knownClustersIn } from "../../core/records/known-clusters.ts";
+import { knownClustersIn } from "../../core/records/stored-clusters.ts";
 import { readStoredFreezes } from "../../core/records/stored-freezes.ts";
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { appendAudit } from "../append-audit.ts";

@@ -18,7 +18,6 @@ import { lockKeys } from "../plan/lock-keys.ts";
 import { recordAudit } from "../record-audit.ts";
 import { stopSyncLater } from "../syncs/started.ts";
 import { syncTemporaryChange } from "../temporary/record.ts";
-import { closeAnnouncement } from "./announcement.ts";
 import { haltFor, haltKindOf } from "./on-hold.ts";
 
 export interface TransitionOptions {
@@ -150,7 +149,7 @@ export async function writeEffects(deps: Deps, tx: Tx, request: Request, effects
       });
     for (const outgoing of deps.messages.messagesOf(deps, told, { effect, halted })) await tx.outbox.put(outgoing);
   }
-  if (effects.some(({ kind }) => kind === "card")) await closeAnnouncement(tx, request);
+  if (effects.some(({ kind }) => kind === "card")) await deps.messages.closeAnnouncement(tx, request);
   for (const feature of deps.features) await feature.onRecorded?.(deps, tx, request, records);
 }
 

@@ -1,5 +1,6 @@
 // Keeps the watches that people began with their cluster when it is renamed. The configuration decides about the others.
-import { isOrMayBeConfigured, knownClustersIn } from "../../../core/records/known-clusters.ts";
+import { isOrMayBeConfigured } from "../../../core/records/known-clusters.ts";
+import { knownClustersIn } from "../../../core/records/stored-clusters.ts";
 import type { Watch } from "../../../core/records/watch.ts";
 import { counted } from "../../../core/text/plural.ts";
 import type { Deps } from "../../../dispatch/deps.ts";
