@@ -3,7 +3,8 @@
 
 import { canonicalJson } from "../../src/core/json/digest.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, numberAt, textAt } from "../../src/core/json/json.ts";
-import { hasSeveralSources, revisionOf } from "../../src/kubernetes/gitops/argo-history.ts";
+import { revisionOf } from "../../src/kubernetes/gitops/app.ts";
+import { hasSeveralSources } from "../../src/kubernetes/gitops/argo-history.ts";
 import { checkSyncWindows } from "../../src/kubernetes/gitops/sync-windows.ts";
 import { headOf, hostedOf, type Installation, isHook, manifestsOf, resourceOf } from "./argo-manifests.ts";
 import { type GitOpsContext, timestamp } from "./context.ts";

@@ -1,16 +1,7 @@
-// Merges and assigns the values of a Helm release, and writes their paths as `--set` takes them.
+// Assigns the values of a Helm release, and writes their paths as `--set` takes them.
 import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../core/json/json.ts";
 import type { Assignment, ValuePath } from "../core/records/helm.ts";
 import { isPlainName } from "../core/secrets/secret-names.ts";
-
-/** Maps are merged, and everything else is replaced. */
-export function mergedValues(base: JsonObject, over: JsonObject): JsonObject {
-  const merged = Object.entries(over).map(([key, value]): [string, Json] => {
-    const old = at(base, key);
-    return [key, isJsonObject(old) && isJsonObject(value) ? mergedValues(old, value) : value];
-  });
-  return { ...base, ...Object.fromEntries(merged) };
-}
 
 /** As `--set` changes the values of a file: an index changes one item, and a gap in a list is null. */
 export function assignedValues(base: JsonObject, assignments: readonly Assignment[]): JsonObject {

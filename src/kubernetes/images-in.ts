@@ -1,5 +1,6 @@
 // Finds the container images that an object names, in pod templates and in custom resources.
-import { isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
+import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
+import { listContainers } from "../core/kube/containers.ts";
 
 /** As they are typed after `set image`: `NAME=IMAGE`, with `*` where no container is named. */
 export function imagesIn(object: JsonObject): readonly string[] {
@@ -34,4 +35,22 @@ function joined(repository: string, tag: Json | undefined, digest?: Json): strin
   const part = (sign: string, value: Json | undefined) =>
     (typeof value === "string" && value !== "") || typeof value === "number" ? `${sign}${value}` : "";
   return `${repository}${part(":", tag)}${part("@", digest)}`;
+}
+
+/** Container → image, with init containers. */
+export function imagesOfPodSpec(spec: Json | undefined): ReadonlyMap<string, string> {
+  const containers = listContainers(spec, "app-first");
+  return new Map(containers.map((one) => [textAt(one, "name"), textAt(one, "image")]));
+}
+
+export const imagesOfWorkload = (workload: Json | undefined): ReadonlyMap<string, string> =>
+  imagesOfPodSpec(at(workload, "spec", "template", "spec"));
+
+/** The containers whose image a change sets, with that image. */
+export function changedImages({
+  before,
+  after,
+}: Readonly<Record<"before" | "after", Json>>): ReadonlyMap<string, string> {
+  const old = imagesOfWorkload(before);
+  return new Map([...imagesOfWorkload(after)].filter(([name, image]) => old.get(name) !== image));
 }

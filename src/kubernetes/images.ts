@@ -1,8 +1,5 @@
 // Parses and compares image names, and shortens them for titles and tables. The diff shows the full name.
 
-import { at, type Json, textAt } from "../core/json/json.ts";
-import { listContainers } from "../core/kube/containers.ts";
-
 /** `registry.acme.example/shop/checkout:v2.41.3` → `checkout:v2.41.3`. */
 export function shortImage(image: string): string {
   return image.split("/").at(-1) ?? image;
@@ -40,22 +37,4 @@ export function isSameImage(one: string, other: string): boolean {
 export function formatVersion(image: string): string {
   const { repository, tag, digest } = parseImage(shortImage(image));
   return tag === "" && digest !== "" ? `${repository}@${digest.slice(0, 19)}` : `${repository}${tag && `:${tag}`}`;
-}
-
-/** Container → image, with init containers. */
-export function imagesOfPodSpec(spec: Json | undefined): ReadonlyMap<string, string> {
-  const containers = listContainers(spec, "app-first");
-  return new Map(containers.map((one) => [textAt(one, "name"), textAt(one, "image")]));
-}
-
-export const imagesOfWorkload = (workload: Json | undefined): ReadonlyMap<string, string> =>
-  imagesOfPodSpec(at(workload, "spec", "template", "spec"));
-
-/** The containers whose image a change sets, with that image. */
-export function changedImages({
-  before,
-  after,
-}: Readonly<Record<"before" | "after", Json>>): ReadonlyMap<string, string> {
-  const old = imagesOfWorkload(before);
-  return new Map([...imagesOfWorkload(after)].filter(([name, image]) => old.get(name) !== image));
 }

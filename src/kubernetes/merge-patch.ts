@@ -1,6 +1,7 @@
-// Computes the JSON merge patch (RFC 7396) that turns one object into another.
+// Computes the JSON merge patch (RFC 7396) between two objects, and merges maps as Helm merges values.
+
 import { canonicalJson } from "../core/json/digest.ts";
-import { isJsonObject, type Json, type JsonObject } from "../core/json/json.ts";
+import { at, isJsonObject, type Json, type JsonObject } from "../core/json/json.ts";
 
 /** Lists are replaced whole, as the format has it. */
 export function mergePatchOf(before: JsonObject, after: JsonObject): JsonObject {
@@ -14,4 +15,13 @@ export function mergePatchOf(before: JsonObject, after: JsonObject): JsonObject 
     } else if (old === undefined || canonicalJson(old) !== canonicalJson(value)) patch[name] = value;
   }
   return patch;
+}
+
+/** Maps are merged, and everything else is replaced. */
+export function mergedValues(base: JsonObject, over: JsonObject): JsonObject {
+  const merged = Object.entries(over).map(([key, value]): [string, Json] => {
+    const old = at(base, key);
+    return [key, isJsonObject(old) && isJsonObject(value) ? mergedValues(old, value) : value];
+  });
+  return { ...base, ...Object.fromEntries(merged) };
 }

@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { at, type JsonObject, listAt, textAt } from "../../src/core/json/json.ts";
 import { isRefusal } from "../../src/core/refusal.ts";
-import { mergedValues } from "../../src/kubernetes/helm-values.ts";
 import { assigned } from "../../src/kubernetes/locate/assignments.ts";
 import type { WantedField } from "../../src/kubernetes/locate/fields.ts";
 import { locateValues } from "../../src/kubernetes/locate/release.ts";
+import { mergedValues } from "../../src/kubernetes/merge-patch.ts";
 import { image, inContainer, noVariable, variable } from "../features/git/locate/layout.ts";
 
 const workload = { group: "apps", kind: "Deployment", namespace: "shop", name: "web" };

@@ -5,7 +5,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { defineRead } from "../../core/verbs/action.ts";
 import { onOff, optionalWordOf } from "../../core/verbs/params.ts";
 import { readRevision, releaseParams, revisionOf } from "../../features/helm/model/release.ts";
-import { mergedValues } from "../../kubernetes/helm-values.ts";
+import { mergedValues } from "../../kubernetes/merge-patch.ts";
 import { exactYaml } from "../../kubernetes/yaml-text.ts";
 import { findReadable, looksAtRelease, readNeeds, textMessage } from "./releases/reading.ts";
 

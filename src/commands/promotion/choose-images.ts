@@ -8,7 +8,8 @@ import { formatDuration } from "../../core/time/duration.ts";
 import type { Build } from "../../features/promotion/model/port.ts";
 import { readRunning } from "../../features/promotion/model/running.ts";
 import { readSource, type Source } from "../../features/promotion/model/source.ts";
-import { formatVersion, fullRepository, imagesOfWorkload, isSameImage, parseImage } from "../../kubernetes/images.ts";
+import { formatVersion, fullRepository, isSameImage, parseImage } from "../../kubernetes/images.ts";
+import { imagesOfWorkload } from "../../kubernetes/images-in.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import type { WorkloadWithRollouts } from "../../kubernetes/live/with-rollouts.ts";
 

@@ -10,7 +10,8 @@ import { environmentBefore, promotionVerb } from "../../core/records/promotion.t
 import { isRefusal, type Refusal, refuse } from "../../core/refusal.ts";
 import { defineChange } from "../../core/verbs/action.ts";
 import { flag, target, withKeyword, word } from "../../core/verbs/params.ts";
-import { changedImages, formatVersion, imagesOfWorkload } from "../../kubernetes/images.ts";
+import { formatVersion } from "../../kubernetes/images.ts";
+import { changedImages, imagesOfWorkload } from "../../kubernetes/images-in.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { setImage } from "../cluster/set-image.ts";
 import { workloads } from "../cluster/workloads/workloads.ts";

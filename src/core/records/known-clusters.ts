@@ -1,6 +1,5 @@
 // The stored meaning of the cluster names in freezes, grants, watches and other records.
 import type { ClusterName } from "../ids.ts";
-import { at } from "../json/json.ts";
 import { matchesAnyWildcard } from "../text/glob.ts";
 
 export type KnownCluster = {

@@ -15,10 +15,10 @@ import type { CommandContext } from "../../core/verbs/context.ts";
 import { appTitle, isArgo, syncsByItself } from "../../kubernetes/gitops/app.ts";
 import { claimsOf, controllerNotes } from "../../kubernetes/gitops/claimed-owners.ts";
 import { argoMayHoldBack, contestedFields, correctsWithinMs, type Edit } from "../../kubernetes/gitops/reverts.ts";
-import { mergedValues } from "../../kubernetes/helm-values.ts";
 import type { Live } from "../../kubernetes/live/live.ts";
 import { provenOwner, readIfPossible, readSourceText } from "../../kubernetes/live/owners.ts";
 import { asSuspend, firstToSuspend, suspendCommand } from "../../kubernetes/live/suspension.ts";
+import { mergedValues } from "../../kubernetes/merge-patch.ts";
 import { normalizeObject } from "../../kubernetes/normalise.ts";
 
 /** A change that lasts longer can still help, so it only gets a note. */

@@ -13,7 +13,7 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 import type { Invocation, Plan } from "../../core/records/plan.ts";
 import { promotionVerb } from "../../core/records/promotion.ts";
 import { fieldDifferences } from "../../kubernetes/diff.ts";
-import { changedImages } from "../../kubernetes/images.ts";
+import { changedImages } from "../../kubernetes/images-in.ts";
 import { risksAsked } from "./risks-asked.ts";
 
 interface Context {

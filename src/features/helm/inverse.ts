@@ -11,7 +11,7 @@ import type { ReleaseChange } from "../../core/records/helm.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import { noExactUndo } from "../../core/verbs/undo-if-worse.ts";
 import { valueAt } from "../../kubernetes/edits.ts";
-import { mergedValues } from "../../kubernetes/helm-values.ts";
+import { mergedValues } from "../../kubernetes/merge-patch.ts";
 import { manualChanges } from "./differences.ts";
 import { type HelmEdit, isManifestOf, type OwningRelease } from "./edit.ts";
 import { planValues, trialOn, type Values } from "./plan-values.ts";

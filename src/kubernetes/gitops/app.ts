@@ -1,5 +1,6 @@
 // Reads from the status of an Argo CD or Flux app whether it is in sync, and why not.
 
+import type { Json } from "../../core/json/json.ts";
 import { at, isJsonObject, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import type { AppRow } from "../../core/kube/gitops-app.ts";
 import { oneLine } from "../../core/text/one-line.ts";
@@ -99,3 +100,7 @@ function fluxState(app: JsonObject): State {
     ? ["in sync", ""]
     : ["unknown", "Flux has not handled its latest change."];
 }
+
+/** Formats it as `--to` takes it: one revision for each source, separated by commas. */
+export const revisionOf = (holder: Json | undefined): string =>
+  listAt(holder, "revisions").join(",") || textAt(holder, "revision");

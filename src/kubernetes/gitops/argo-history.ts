@@ -1,6 +1,7 @@
 // Reads the sources and revisions of an Argo CD application, which has either one source or a list of them.
 
-import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
+import { type Json, type JsonObject, listAt, mapAt } from "../../core/json/json.ts";
+import { revisionOf } from "./app.ts";
 
 export const hasSeveralSources = (app: JsonObject): boolean => listAt(app, "spec", "sources").length > 0;
 
@@ -9,10 +10,6 @@ export function sourcesOf(holder: Json | undefined): readonly JsonObject[] {
   const several = listAt(holder, "sources");
   return several.length > 0 ? several.map((one) => mapAt(one)) : [mapAt(holder, "source")];
 }
-
-/** Formats it as `--to` takes it: one revision for each source, separated by commas. */
-export const revisionOf = (holder: Json | undefined): string =>
-  listAt(holder, "revisions").join(",") || textAt(holder, "revision");
 
 /** The revision that the app's source names now. */
 export const comparedRevision = (app: JsonObject): string => revisionOf(mapAt(app, "status", "sync"));

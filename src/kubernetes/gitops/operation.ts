@@ -5,8 +5,7 @@ import { appKinds } from "../../core/kube/gitops-app.ts";
 import type { Call } from "../../core/kube/kube.ts";
 import type { ObjectChange } from "../../core/records/object-change.ts";
 import { visible } from "../../core/text/visible.ts";
-import { shortRevision } from "./app.ts";
-import { revisionOf } from "./argo-history.ts";
+import { revisionOf, shortRevision } from "./app.ts";
 
 /**
  * The controller merges a new operation into the state of the last one, and resumes from the result: with that one's `prune` and

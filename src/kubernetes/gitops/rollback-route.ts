@@ -3,8 +3,8 @@
 import { canonicalJson } from "../../core/json/digest.ts";
 import { type Json, type JsonObject, listAt, mapAt, textAt } from "../../core/json/json.ts";
 import { fullName, type Locator } from "../../core/kube/kube.ts";
-import { appTitle, healsItself, isArgo, syncsByItself } from "./app.ts";
-import { revisionOf, sourcesOf } from "./argo-history.ts";
+import { appTitle, healsItself, isArgo, revisionOf, syncsByItself } from "./app.ts";
+import { sourcesOf } from "./argo-history.ts";
 import { helmReleaseOf, templateWrittenAt } from "./claimed-owners.ts";
 import { argoManager } from "./reverts.ts";
 

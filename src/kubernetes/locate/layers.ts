@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { at, type Json, listAt, mapAt } from "../../core/json/json.ts";
 import { maskFields } from "../../core/secrets/secret-fields.ts";
 import { redactedMask } from "../../core/secrets/secrets.ts";
-import { mergedValues } from "../helm-values.ts";
+import { mergedValues } from "../merge-patch.ts";
 import { type Assignment, type Path, withValue } from "./assignments.ts";
 import type { Rank } from "./choose.ts";
 import { changesScalar, type Goal } from "./goal.ts";

@@ -7,8 +7,8 @@ import type { PastChange } from "../../../core/ports/past-changes.ts";
 import type { Draft } from "../../../core/records/plan.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import type { CommandContext } from "../../../core/verbs/context.ts";
-import { appTitle, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
-import { comparedRevision, isMeant, revisionOf, syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
+import { appTitle, revisionOf, shortRevision, syncsByItself } from "../../../kubernetes/gitops/app.ts";
+import { comparedRevision, isMeant, syncedRevisions } from "../../../kubernetes/gitops/argo-history.ts";
 import type { App } from "./app-change.ts";
 
 /** Refuses a request that waited if somebody synced the app to its revision in the meantime. */

@@ -3,8 +3,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { at, type Json, type JsonObject, listAt, mapAt, textAt } from "../../../core/json/json.ts";
 import { conditionOf } from "../../../kubernetes/cert-manager.ts";
-import { appRow, isSyncing, safeLine } from "../../../kubernetes/gitops/app.ts";
-import { revisionOf, sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
+import { appRow, isSyncing, revisionOf, safeLine } from "../../../kubernetes/gitops/app.ts";
+import { sourcesOf } from "../../../kubernetes/gitops/argo-history.ts";
 import { carriesToken } from "../../../kubernetes/gitops/stop-operation.ts";
 import { isRetrying, isWaiting } from "../../../kubernetes/judges/flux-sync.ts";
 

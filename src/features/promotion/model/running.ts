@@ -6,13 +6,8 @@ import { fullName, type KubeObject } from "../../../core/kube/kube.ts";
 import type { Clusters } from "../../../core/ports/clusters.ts";
 import { isRefusal, type Refusal, refuse } from "../../../core/refusal.ts";
 import { rolloutState } from "../../../kubernetes/argo-rollout.ts";
-import {
-  fullRepository,
-  imagesOfPodSpec,
-  imagesOfWorkload,
-  parseImage,
-  shortImage,
-} from "../../../kubernetes/images.ts";
+import { fullRepository, parseImage, shortImage } from "../../../kubernetes/images.ts";
+import { imagesOfPodSpec, imagesOfWorkload } from "../../../kubernetes/images-in.ts";
 import { runningPodsOf } from "../../../kubernetes/live/crashing-pods.ts";
 import { clusterOf, type Live } from "../../../kubernetes/live/live.ts";
 import { isRollout } from "../../../kubernetes/live/rollouts.ts";

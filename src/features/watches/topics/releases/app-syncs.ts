@@ -1,7 +1,6 @@
 // Reads the latest sync of an Argo CD or Flux app from its status.
 import { at, type JsonObject, listAt, mapAt, textAt } from "../../../../core/json/json.ts";
-import { isArgo, safeLine, shortRevision } from "../../../../kubernetes/gitops/app.ts";
-import { revisionOf } from "../../../../kubernetes/gitops/argo-history.ts";
+import { isArgo, revisionOf, safeLine, shortRevision } from "../../../../kubernetes/gitops/app.ts";
 import type { Sync } from "./release.ts";
 
 /** null if it has never synced. */
