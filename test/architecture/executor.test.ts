@@ -2,10 +2,17 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { isIn, readSource } from "./graph.ts";
-import { countLines, executor, loadedBy, rankImports } from "./loaded.ts";
+import { countLines, executor, loadedBy, maxExecutorLines, rankImports } from "./loaded.ts";
 
 const loaded = loadedBy(executor);
 const paths = loaded.map(({ file }) => file);
+
+test("the executor loads no more lines than its cap, and the cap falls with them", () => {
+  const lines = countLines(loaded);
+  const found = `The executor loads ${lines} lines, and its cap is ${maxExecutorLines}.`;
+  assert.ok(lines <= maxExecutorLines, `${found} Don't raise it. To see what to cut: node test/architecture/loaded.ts`);
+  assert.ok(maxExecutorLines - lines <= 300, `${found} Lower the cap, in loaded.ts and in the docs.`);
+});
 
 test("dynamic imports count and types do not, and an import weighs what only it brings in", () => {
   const texts = {

@@ -1,8 +1,10 @@
 // Holds the list of files that an auditor must read, in docs/develop/design.md, to the code.
+
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { byPath, sources } from "./graph.ts";
+import { maxExecutorLines } from "./loaded.ts";
 
 const page = readFileSync("docs/develop/design.md", "utf8");
 const listed = new Map(
@@ -58,11 +60,6 @@ test("only these files replace a stored request", () => {
   ]);
 });
 
-test("the executor loads a bounded part of the kernel", () => {
-  const loaded = new Set(["src/dispatch/execute/execute.ts"]);
-  for (const file of loaded)
-    for (const { target, kind } of byPath.get(file)?.imports ?? [])
-      if (kind !== "type" && byPath.has(target)) loaded.add(target);
-  const lines = [...loaded].reduce((sum, file) => sum + (byPath.get(file)?.lines ?? 0), 0);
-  assert.ok(lines <= stated(/loads at most ([\d,]+) lines/), `execute.ts loads ${lines} lines`);
+test("the page states the cap on what the executor loads", () => {
+  assert.equal(stated(/loads at most ([\d,]+) lines/), maxExecutorLines);
 });
