@@ -101,7 +101,7 @@ export function formatFieldManager(owner: string): string {
 }
 
 /** Returns the fields that either set owns. */
-export function union(a: Fields, b: Fields): Fields {
+function union(a: Fields, b: Fields): Fields {
   const both: Record<string, Json> = { ...a };
   for (const [element, below] of Object.entries(b)) {
     const other = mapAt(a, element);
@@ -119,7 +119,7 @@ export function union(a: Fields, b: Fields): Fields {
  * The object without the fields that were given up and that nobody else owns, as a server-side apply prunes them
  * (structured-merge-diff, merge/update.go). A list item or map key goes whole, with whatever nobody owns in it.
  */
-export function withoutGivenUp(object: JsonObject, givenUp: Fields, owned: Fields): JsonObject {
+function withoutGivenUp(object: JsonObject, givenUp: Fields, owned: Fields): JsonObject {
   const left: Record<string, Json> = {};
   for (const [name, value] of Object.entries(object)) {
     const kept = prunedAt(`f:${name}`, value, { givenUp, owned });

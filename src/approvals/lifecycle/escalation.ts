@@ -6,7 +6,7 @@ import { minuteMs } from "../../core/time/duration.ts";
 import { nextOpening } from "../quorum/hours.ts";
 import type { Effect, EscalationLevel } from "./events.ts";
 
-export const escalationLevels: readonly EscalationLevel[] = [1, 2, 3];
+const escalationLevels: readonly EscalationLevel[] = [1, 2, 3];
 
 /** While somebody is looking, the next level is postponed once by this time. */
 export const postponeMs = 10 * minuteMs;
