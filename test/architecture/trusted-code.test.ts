@@ -1,4 +1,4 @@
-// Holds the list of files that an auditor must read, in docs/develop/design.md, to the code.
+// Holds the list of files that an auditor must read, in docs/security/trusted-code.md, to the code.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { byPath, sources } from "./graph.ts";
 import { maxExecutorLines } from "./loaded.ts";
 
-const page = readFileSync("docs/develop/design.md", "utf8");
+const page = readFileSync("docs/security/trusted-code.md", "utf8");
 const listed = new Map(
   [...page.matchAll(/^\| `(src\/[^`]+)` \| (\d+) \|/gm)].map(([, file = "", lines]) => [file, Number(lines)]),
 );

@@ -21,7 +21,7 @@ const wording = /^(?:Promise<)?(?:string|Message|JsonObject)>?$/;
 
 /** The files of "What an auditor must read". */
 export function auditedFiles(): readonly string[] {
-  const page = readFileSync("docs/develop/design.md", "utf8");
+  const page = readFileSync("docs/security/trusted-code.md", "utf8");
   return [...page.matchAll(/^\| `(src\/[^`]+)` \| \d+ \|/gm)].map(([, file = ""]) => file);
 }
 
