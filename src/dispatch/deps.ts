@@ -117,6 +117,7 @@ export interface Messages {
   messagesOf(deps: Deps, request: Request, step: { effect: Effect; halted: Json | null }): readonly OutboxMessage[];
   cardOf(deps: Deps, request: Request, state: { halted: Json | null }): OutboxMessage;
   replacedCardOf(request: Request, changed: readonly string[]): OutboxMessage;
+  autoUndoNotice(change: Request, undo: { state: string; says: string; outcome: "ok" | "failed" }): OutboxMessage;
   troubleNotice(deps: Deps, request: Request): OutboxMessage;
   /** Queues the last edit of the answer that announced the request. */
   closeAnnouncement(tx: Tx, request: Request): Promise<void>;

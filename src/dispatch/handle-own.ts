@@ -9,7 +9,7 @@ import type { CommandDeps, ResolvedCommand } from "./handling.ts";
 import { isFirst } from "./once.ts";
 import { commandText } from "./parse/command-text.ts";
 import { pickPorts } from "./plan/prepare.ts";
-import { questionOfImmediate } from "./plan/question.ts";
+import { questionOfImmediate } from "./plan/read-question.ts";
 import { recordedRefusal } from "./refused.ts";
 
 export async function runImmediate(handling: CommandDeps, understood: ResolvedCommand): Promise<Reply> {

@@ -13,7 +13,7 @@ import { withExpiredGroupsNote } from "./decide/expired-groups.ts";
 import type { CommandDeps, ResolvedCommand } from "./handling.ts";
 import { rememberDiagnosis } from "./lookups/diagnoses.ts";
 import { pickPorts } from "./plan/prepare.ts";
-import { questionOfRead } from "./plan/question.ts";
+import { questionOfRead } from "./plan/read-question.ts";
 import { readPorts, returnsRequests, withLeftOut } from "./privacy/read-ports.ts";
 import { Visibility } from "./privacy/visibility.ts";
 

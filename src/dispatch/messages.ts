@@ -1,6 +1,7 @@
 // Gathers the functions that word a request's cards, notices and audit lines, for `Deps`.
 
 import { troubleNotice } from "./after-change/notice.ts";
+import { autoUndoNotice } from "./auto-undo/notice.ts";
 import type { Messages } from "./deps.ts";
 import { auditLine } from "./render/audit-line.ts";
 import { closeAnnouncement } from "./request/announcement.ts";
@@ -9,6 +10,7 @@ import { refreshCard } from "./request/refresh-card.ts";
 
 export const messages: Messages = {
   auditLine,
+  autoUndoNotice,
   cardOf,
   closeAnnouncement,
   messagesOf,

@@ -4,7 +4,7 @@ import { mock, test } from "node:test";
 import { message } from "../../src/core/messages/message.ts";
 import { isRefusal, refuse } from "../../src/core/refusal.ts";
 import { runImmediate } from "../../src/dispatch/handle-own.ts";
-import { questionOfImmediate } from "../../src/dispatch/plan/question.ts";
+import { questionOfImmediate } from "../../src/dispatch/plan/read-question.ts";
 import { start } from "../approvals/make.ts";
 import { fakeHandling, inputOf, person, resolve } from "./fake-handling.ts";
 

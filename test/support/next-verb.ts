@@ -9,9 +9,8 @@ import { textAt } from "../../src/core/json/json.ts";
 import { fullName } from "../../src/core/kube/kube.ts";
 import { podSpecPath } from "../../src/core/records/edit.ts";
 import { defineChange } from "../../src/core/verbs/action.ts";
+import { undoIfWorseFlag, viaFlag } from "../../src/core/verbs/edit-flags.ts";
 import { target, word } from "../../src/core/verbs/params.ts";
-import { undoIfWorseFlag } from "../../src/core/verbs/undo-if-worse.ts";
-import { viaFlag } from "../../src/core/verbs/via.ts";
 import { readWithRollouts } from "../../src/kubernetes/live/with-rollouts.ts";
 
 const name = "LOG_LEVEL";

@@ -86,15 +86,5 @@ export interface ChangeVerdict {
   readonly at: number;
 }
 
-interface Checked {
-  readonly afterChange?: AfterChange;
-  readonly endedAt: number | null;
-}
-
-/** null while the request runs, and where nothing is checked. */
-export function windowEndOf({ afterChange, endedAt }: Checked): number | null {
-  return afterChange === undefined || endedAt === null ? null : endedAt + afterChange.windowMs;
-}
-
 /** The verdict as the request's card words it. */
 export const verdictOnCard = ({ isOnCard, says, brief }: ChangeVerdict): string => (isOnCard ? says : brief);

@@ -1,10 +1,7 @@
-// The flag `--undo-if-worse`, and the refusals of a change that can't be approved together with its undo.
+// The refusals of a change that can't be approved together with its undo by `--undo-if-worse`.
 
 import { fullName, type ObjectRef } from "../kube/kube.ts";
 import { type Refusal, refuse } from "../refusal.ts";
-import { onOff } from "./params.ts";
-
-export const undoIfWorseFlag = onOff("approve its undo too; the bot runs that by itself if things get worse");
 
 const withoutFlag = "Type it without --undo-if-worse.";
 

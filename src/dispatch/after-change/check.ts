@@ -7,7 +7,7 @@ import { fullName, type ObjectRef } from "../../core/kube/kube.ts";
 import type { Attachment } from "../../core/messages/message.ts";
 import { plotFile } from "../../core/messages/plot-file.ts";
 import type { Person } from "../../core/person.ts";
-import { type AfterChange, type ChangeVerdict, windowEndOf } from "../../core/records/after-change.ts";
+import type { AfterChange, ChangeVerdict } from "../../core/records/after-change.ts";
 import { changedAtOf, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
 import { isRefusal } from "../../core/refusal.ts";
 import { minuteMs } from "../../core/time/duration.ts";
@@ -21,6 +21,7 @@ import { readWorkload, type WorkloadRead } from "./read.ts";
 import { baselineMs } from "./read-metrics.ts";
 import { mayShowOnCard } from "./readers.ts";
 import type { Found } from "./record.ts";
+import { windowEndOf } from "./schedule.ts";
 
 /** Later than this after the window, the pods no longer tell of the change. */
 const maxLateMs = 10 * minuteMs;

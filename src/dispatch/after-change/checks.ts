@@ -4,7 +4,6 @@
 import type { RequestId } from "../../core/ids.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
 import type { Job } from "../../core/ports/store.ts";
-import { windowEndOf } from "../../core/records/after-change.ts";
 import { objectChanges } from "../../core/records/plan.ts";
 import type { Request } from "../../core/records/request.ts";
 import { errorMessage } from "../../core/text/error-message.ts";
@@ -14,7 +13,7 @@ import { noteBefore } from "./before.ts";
 import { checkChange, isBeingChecked } from "./check.ts";
 import { cachedPods } from "./pods.ts";
 import { recordFound } from "./record.ts";
-import { checkJob } from "./schedule.ts";
+import { checkJob, windowEndOf } from "./schedule.ts";
 
 /** The watch cache is free to look at. */
 const maxTickMs = 5_000;

@@ -9,7 +9,8 @@ import type { GaugeServer } from "../../core/ports/systems.ts";
 import type { Refusal } from "../../core/refusal.ts";
 import { denied } from "../decide/denied.ts";
 import type { Deps } from "../deps.ts";
-import { inSystem, whereOf } from "../plan/question.ts";
+import { whereOf } from "../plan/question.ts";
+import { inSystem } from "../plan/read-question.ts";
 
 /** The servers that may have metrics of a cluster. */
 export function gaugesOf({ systems }: Pick<Deps, "systems">, cluster: string): readonly GaugeServer[] {

@@ -2,7 +2,7 @@
 
 import type { RequestId } from "../../core/ids.ts";
 import type { Job, Tx } from "../../core/ports/store.ts";
-import { windowEndOf } from "../../core/records/after-change.ts";
+import type { AfterChange } from "../../core/records/after-change.ts";
 import type { Request } from "../../core/records/request.ts";
 
 export const checkJob = (id: RequestId, dueAt: number): Job => ({
@@ -20,4 +20,14 @@ export async function scheduleCheck(tx: Tx, request: Request, now: number): Prom
   if (!execution?.steps.some((step) => step.state === "written" || step.state === "found-done")) return;
   const canWait = state === "done" && afterChange.workloads.every(({ spec }) => spec !== undefined);
   await tx.jobs.put(checkJob(request.id, canWait ? end : now));
+}
+
+interface Checked {
+  readonly afterChange?: AfterChange;
+  readonly endedAt: number | null;
+}
+
+/** null while the request runs, and where nothing is checked. */
+export function windowEndOf({ afterChange, endedAt }: Checked): number | null {
+  return afterChange === undefined || endedAt === null ? null : endedAt + afterChange.windowMs;
 }

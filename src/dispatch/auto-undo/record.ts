@@ -1,17 +1,14 @@
 // Stores how the undo of a change stands, with its audit record, its line on the card and its message.
 
 import { fullName } from "../../core/kube/kube.ts";
-import { message, person } from "../../core/messages/message.ts";
 import type { Person } from "../../core/person.ts";
 import type { Tx } from "../../core/ports/store.ts";
 import type { AutoUndo } from "../../core/records/auto-undo.ts";
 import { changedObjects } from "../../core/records/plan.ts";
 import { approvingUsers, isOver, isUnmerged, type Request } from "../../core/records/request.ts";
-import { sentence } from "../../core/verbs/command-text.ts";
 import { requestEvent } from "../audit-events.ts";
 import type { Deps } from "../deps.ts";
 import { recordAudit } from "../record-audit.ts";
-import { cardKey } from "../request/card-key.ts";
 
 type Later = Exclude<AutoUndo, { state: "armed" }>;
 
@@ -48,17 +45,7 @@ export async function recordAutoUndo(
     const isTold = notifies ? next.askedIn.channelId === next.card.channelId : change.autoUndo.isDelayed === true;
     if (!isTold) await tx.outbox.put(deps.messages.troubleNotice(deps, next));
   }
-  if (!notifies) return next;
-  const people = [...new Set([next.requester.userId, ...approvingUsers(next)])].flatMap((one) => [person(one), " "]);
-  const icon = outcome === "ok" ? "undo" : "stop";
-  await tx.outbox.put({
-    key: `auto-undo:${next.id}:${state}`,
-    living: false,
-    to: { channelId: next.card.channelId, thread: { key: cardKey(next) } },
-    message: message(says, [{ kind: "text", icon, text: [...people, ...sentence(says)] }]),
-    request: next.id,
-    lane: "story",
-  });
+  if (notifies) await tx.outbox.put(deps.messages.autoUndoNotice(next, { state, says, outcome }));
   return next;
 }
 

@@ -10,7 +10,7 @@ import { rolloutResource } from "../../kubernetes/argo-rollout.ts";
 import { applications, schedules } from "../../kubernetes/spark/application.ts";
 import type { Deps } from "../deps.ts";
 import { exactTarget } from "../parse/invoke.ts";
-import { questionOfRead } from "../plan/question.ts";
+import { questionOfRead } from "../plan/read-question.ts";
 
 export type Asking = Pick<Deps, "verbs" | "clusters" | "policy" | "clock">;
 

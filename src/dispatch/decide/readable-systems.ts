@@ -6,7 +6,7 @@ import { policyRequesterOf } from "../../core/policy/question.ts";
 import type { PageServer, SignalServer, Systems } from "../../core/ports/systems.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
 import type { Deps } from "../deps.ts";
-import { inSystem } from "../plan/question.ts";
+import { inSystem } from "../plan/read-question.ts";
 
 /** A rule must name the system, as it must for the system's own verbs. */
 export function readableSystems(

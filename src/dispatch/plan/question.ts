@@ -6,7 +6,7 @@ import type { ChangePlaceContext } from "../../changes/change-view.ts";
 import { impliedByPlan, withTypedPlaces } from "../../changes/implied-verbs.ts";
 import { changeView } from "../../changes/view.ts";
 import { isHuman, type Person } from "../../core/person.ts";
-import type { Place, PolicyRequester, Question, StepQuestion } from "../../core/policy/policy.ts";
+import type { PolicyRequester, Question, StepQuestion } from "../../core/policy/policy.ts";
 import { policyRequesterOf } from "../../core/policy/question.ts";
 import type { Clusters } from "../../core/ports/clusters.ts";
 import type { Effects } from "../../core/ports/effects.ts";
@@ -17,10 +17,6 @@ import { helmUpgradeVerb, releaseIn } from "../../core/records/helm.ts";
 import { type Invocation, objectChanges, type Plan, runbookChangeIn } from "../../core/records/plan.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import type { SystemPlace } from "../../core/verbs/context.ts";
-import type { Target } from "../../core/verbs/params.ts";
-import { placesOf } from "../../kubernetes/live/places.ts";
-import type { Invoked } from "../parse/invoke.ts";
 import { type RisksAsked, risksAsked } from "./risks-asked.ts";
 import { asTypedUpgrade, sideEffectQuestions } from "./side-effects.ts";
 import { stepQuestions, typedPlacesOf } from "./step-questions.ts";
@@ -147,7 +143,7 @@ export function aboutPlan(
   return { places, ...risksAsked(plan.risks) };
 }
 
-async function known(people: QuestionDeps["people"], userId: string): Promise<PolicyRequester | Refusal> {
+export async function known(people: QuestionDeps["people"], userId: string): Promise<PolicyRequester | Refusal> {
   const person = await people.person(userId);
   return isRefusal(person) ? person : policyRequesterOf(person);
 }
@@ -159,53 +155,7 @@ function placeOfBinding({ changes }: Pick<Plan, "changes">): string | null | und
   return objectChanges(changes).at(-1)?.object.namespace;
 }
 
-/** `looked`: what the verb itself says that it looks at; null where its targets and flags say it. */
-export function questionOfRead(
-  clusters: Clusters,
-  invoked: Invoked,
-  asked: QuestionContext,
-  looked: readonly (Target | SystemPlace)[] | null = null,
-): Question {
-  const targets = looked ?? Object.values(invoked.targets);
-  const named = targets.flatMap((target) =>
-    target.kind === "system" ? systemPlaces(clusters, target) : placesOf(clusters, target),
-  );
-  const { cluster, namespace } = invoked.invocation.args;
-  const places =
-    named.length > 0 || cluster === undefined
-      ? named
-      : placesOf(
-          clusters,
-          namespace === undefined ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace },
-        );
-  return questionOf({ ...base(invoked, asked), beneficiary: null, places, risks: [] });
-}
-
-function systemPlaces(clusters: Clusters, { system, cluster, of }: SystemPlace): readonly Place[] {
-  if (of !== undefined) return placesOf(clusters, of).map((place) => ({ ...place, keptIn: system }));
-  const environment = cluster === null ? "" : (clusters.get(cluster)?.info.environment ?? "");
-  return [inSystem(system, { cluster: cluster ?? "", environment })];
-}
-
-/** What is looked at there may be about anything in the cluster. */
-export function inSystem(system: string, { cluster, environment }: Pick<Place, "cluster" | "environment">): Place {
-  return { cluster, environment, namespace: null, kind: system, name: "", labels: {}, system };
-}
-
-/** Builds the question for an immediate verb. For `delegate`, the delegate is the beneficiary. */
-export async function questionOfImmediate(
-  { clusters, people }: QuestionDeps,
-  invoked: Invoked,
-  asked: QuestionContext,
-): Promise<Question | Refusal> {
-  const question = questionOfRead(clusters, invoked, asked);
-  const to = invoked.action.name === "delegate" ? invoked.invocation.args.to?.replace("@", "") : undefined;
-  if (to === undefined || !/^[UW][A-Z0-9]+$/.test(to)) return question;
-  const beneficiary = await known(people, to);
-  return isRefusal(beneficiary) ? beneficiary : questionOf({ ...question, beneficiary });
-}
-
-function base(invoked: Verb, asked: QuestionContext): Omit<Question, "places" | "risks" | "beneficiary"> {
+export function base(invoked: Verb, asked: QuestionContext): Omit<Question, "places" | "risks" | "beneficiary"> {
   const { person, now, dryRun, reason, runbook } = asked;
   return {
     verb: invoked.action.name,

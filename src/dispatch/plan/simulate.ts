@@ -4,7 +4,8 @@ import { type QuestionInput, questionOf } from "../../approvals/policy/question.
 import type { Place, Question } from "../../core/policy/policy.ts";
 import type { AccessConfig } from "../../core/records/access.ts";
 import type { AnyAction } from "../../core/verbs/action.ts";
-import { aboutPlan, alsoAsked, inSystem } from "./question.ts";
+import { aboutPlan, alsoAsked } from "./question.ts";
+import { inSystem } from "./read-question.ts";
 import { simulateChange } from "./simulate-change.ts";
 import { simulateGrant } from "./simulate-grant.ts";
 

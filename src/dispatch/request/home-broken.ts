@@ -15,7 +15,7 @@ import { readAs } from "../handle-read.ts";
 import type { CommandDeps } from "../handling.ts";
 import { exactTarget, invoke } from "../parse/invoke.ts";
 import { parse } from "../parse/parse.ts";
-import { questionOfRead } from "../plan/question.ts";
+import { questionOfRead } from "../plan/read-question.ts";
 
 const maxWorkloads = 5;
 const maxAlerts = 3;

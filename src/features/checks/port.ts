@@ -7,7 +7,7 @@ import type { Person } from "../../core/person.ts";
 import type { Checks } from "../../core/ports/checks.ts";
 import type { Deps } from "../../dispatch/deps.ts";
 import { exactTarget } from "../../dispatch/parse/invoke.ts";
-import { questionOfRead } from "../../dispatch/plan/question.ts";
+import { questionOfRead } from "../../dispatch/plan/read-question.ts";
 
 export function checksPort(
   deps: Pick<Deps, "verbs" | "clusters" | "policy" | "clock" | "store">,

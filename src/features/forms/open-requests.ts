@@ -12,7 +12,7 @@ import type { Deps } from "../../dispatch/deps.ts";
 import type { CommandDeps } from "../../dispatch/handling.ts";
 import { invoke } from "../../dispatch/parse/invoke.ts";
 import { parse } from "../../dispatch/parse/parse.ts";
-import { questionOfRead } from "../../dispatch/plan/question.ts";
+import { questionOfRead } from "../../dispatch/plan/read-question.ts";
 import { Visibility } from "../../dispatch/privacy/visibility.ts";
 
 const limit = 100;

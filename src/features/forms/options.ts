@@ -18,7 +18,7 @@ import { invoke } from "../../dispatch/parse/invoke.ts";
 import type { Parsed } from "../../dispatch/parse/parsed.ts";
 import type { DefaultScope } from "../../dispatch/parse/target-query.ts";
 import { pickPorts } from "../../dispatch/plan/prepare.ts";
-import { questionOfRead } from "../../dispatch/plan/question.ts";
+import { questionOfRead } from "../../dispatch/plan/read-question.ts";
 import { type KnownName, knownNames, matchNames } from "../guessing/names/known-names.ts";
 import { capitalized } from "./labels.ts";
 import { grantOptions, requestOptions } from "./open-requests.ts";

@@ -36,7 +36,7 @@ export function layoutAfter(offset: number, column: number, layout: Layout): Lay
   return { ...layout, takesBlock: (value) => layout.takesBlock(value) && (rest !== "" || !value.endsWith("\n")) };
 }
 
-export const indented = (lines: readonly string[], indent: string): readonly string[] =>
+const indented = (lines: readonly string[], indent: string): readonly string[] =>
   lines.map((line) => line && indent + line);
 
 export function linesAfter(offset: number, lines: readonly string[], column: number, layout: Layout): Splice {

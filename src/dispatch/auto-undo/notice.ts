@@ -1,0 +1,27 @@
+// Tells the requester and the approvers of a change how its undo stands, in the thread of its card.
+
+import { message, person } from "../../core/messages/message.ts";
+import type { OutboxMessage } from "../../core/records/outbox.ts";
+import { approvingUsers, type Request } from "../../core/records/request.ts";
+import { sentence } from "../../core/verbs/command-text.ts";
+import type { Messages } from "../deps.ts";
+import { cardKey } from "../request/card-key.ts";
+
+export function autoUndoNotice(
+  change: Request,
+  { state, says, outcome }: Parameters<Messages["autoUndoNotice"]>[1],
+): OutboxMessage {
+  const people = [...new Set([change.requester.userId, ...approvingUsers(change)])].flatMap((one) => [
+    person(one),
+    " ",
+  ]);
+  const icon = outcome === "ok" ? "undo" : "stop";
+  return {
+    key: `auto-undo:${change.id}:${state}`,
+    living: false,
+    to: { channelId: change.card.channelId, thread: { key: cardKey(change) } },
+    message: message(says, [{ kind: "text", icon, text: [...people, ...sentence(says)] }]),
+    request: change.id,
+    lane: "story",
+  };
+}

@@ -1,0 +1,57 @@
+// Builds the policy's question for a read, and for a verb that runs at once.
+
+import { questionOf } from "../../approvals/policy/question.ts";
+import type { Place, Question } from "../../core/policy/policy.ts";
+import type { Clusters } from "../../core/ports/clusters.ts";
+import { isRefusal, type Refusal } from "../../core/refusal.ts";
+import type { SystemPlace } from "../../core/verbs/context.ts";
+import type { Target } from "../../core/verbs/params.ts";
+import { placesOf } from "../../kubernetes/live/places.ts";
+import type { Invoked } from "../parse/invoke.ts";
+import { base, known, type QuestionContext, type QuestionDeps } from "./question.ts";
+
+/** `looked`: what the verb itself says that it looks at; null where its targets and flags say it. */
+export function questionOfRead(
+  clusters: Clusters,
+  invoked: Invoked,
+  asked: QuestionContext,
+  looked: readonly (Target | SystemPlace)[] | null = null,
+): Question {
+  const targets = looked ?? Object.values(invoked.targets);
+  const named = targets.flatMap((target) =>
+    target.kind === "system" ? systemPlaces(clusters, target) : placesOf(clusters, target),
+  );
+  const { cluster, namespace } = invoked.invocation.args;
+  const places =
+    named.length > 0 || cluster === undefined
+      ? named
+      : placesOf(
+          clusters,
+          namespace === undefined ? { kind: "cluster", cluster } : { kind: "namespace", cluster, namespace },
+        );
+  return questionOf({ ...base(invoked, asked), beneficiary: null, places, risks: [] });
+}
+
+function systemPlaces(clusters: Clusters, { system, cluster, of }: SystemPlace): readonly Place[] {
+  if (of !== undefined) return placesOf(clusters, of).map((place) => ({ ...place, keptIn: system }));
+  const environment = cluster === null ? "" : (clusters.get(cluster)?.info.environment ?? "");
+  return [inSystem(system, { cluster: cluster ?? "", environment })];
+}
+
+/** What is looked at there may be about anything in the cluster. */
+export function inSystem(system: string, { cluster, environment }: Pick<Place, "cluster" | "environment">): Place {
+  return { cluster, environment, namespace: null, kind: system, name: "", labels: {}, system };
+}
+
+/** Builds the question for an immediate verb. For `delegate`, the delegate is the beneficiary. */
+export async function questionOfImmediate(
+  { clusters, people }: QuestionDeps,
+  invoked: Invoked,
+  asked: QuestionContext,
+): Promise<Question | Refusal> {
+  const question = questionOfRead(clusters, invoked, asked);
+  const to = invoked.action.name === "delegate" ? invoked.invocation.args.to?.replace("@", "") : undefined;
+  if (to === undefined || !/^[UW][A-Z0-9]+$/.test(to)) return question;
+  const beneficiary = await known(people, to);
+  return isRefusal(beneficiary) ? beneficiary : questionOf({ ...question, beneficiary });
+}
