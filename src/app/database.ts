@@ -40,7 +40,7 @@ export function queueDatabase({
 }
 
 export function queueDatabaseOf(options: Pick<PostgresOptions, "settings">): PostgresQueueOptions {
-  // BullMQ reads JSON and dates as pg has them, not as the store does.
+  // BullMQ expects JSON and dates in pg's default form, not in the store's.
   const { types: _, ...pool } = poolConfig(options.settings, { max: 1, pipeline: false });
   return { pool, where: options.settings.address.where };
 }

@@ -103,7 +103,7 @@ async function openRun(options: RunOptions): Promise<BotRun> {
   try {
     const finishOperations = openOperations(base);
     const opened = await openAuditLog(base);
-    // Nothing is sent anywhere by the file's own word: the accepted channels and collector count from the start.
+    // Use the accepted channels and collector from the start, so that an unapproved file can't redirect anything.
     started = await configAtStart(opened.store, config, loadContext);
     const starting = { ...base, config: started };
     mustKeepOwnSecrets(started, secrets);

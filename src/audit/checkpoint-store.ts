@@ -14,7 +14,7 @@ export interface CheckpointStore {
   abandon(at: number): Promise<string>;
 }
 
-/** So many records per folder, so that no folder grows without end. */
+/** The number of records per folder, so that no folder grows without limit. */
 const perFolder = 100_000;
 const folderName = /^[0-9]{12}$/;
 const fileName = /^([0-9]{12})\.checkpoint$/;

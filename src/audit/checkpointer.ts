@@ -320,7 +320,7 @@ export class Checkpointer {
     const { why, loss } = mismatch;
     const already = this.#standing.kind === "refused" && this.#standing.mismatch.why === why;
     this.#standing = { kind: "refused", mismatch };
-    // In every round: the log must not be accepted before its loss is stored.
+    // This runs in every round, because the log must not be accepted before its loss is stored.
     if (loss !== undefined) await acceptance.noticeLoss(loss);
     if (already) return;
     log.error("audit log locked: all changes are refused", { why, hint: this.logRefusal()?.hint });

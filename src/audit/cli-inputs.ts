@@ -72,7 +72,7 @@ export class Inputs {
     return [...kept, ...exported];
   }
 
-  /** The checkpoint that `export` put beside the log. */
+  /** The checkpoint that `export` wrote next to the log. */
   async #exported(): Promise<readonly string[]> {
     if (this.#flags.log === undefined) return [];
     return readFile(`${this.#flags.log}.checkpoint`, "utf8").then((note) => [note], noneYet);

@@ -36,7 +36,7 @@ export function vkeyOf(verifier: Verifier): string {
   return `${verifier.name}+${verifier.id}+${key.toString("base64")}`;
 }
 
-/** Null when the text is no Ed25519 vkey, or its id is not that of its key. */
+/** Returns null if the text is not an Ed25519 vkey, or its id does not match its key. */
 export function parseVkey(text: string): Verifier | null {
   const [name, id, ...rest] = text.trim().split("+");
   const key = decode(rest.join("+"));

@@ -20,7 +20,7 @@ export type CheckedProof =
   | { readonly kind: "proved"; readonly index: number; readonly size: number }
   | { readonly kind: "not-proved"; readonly why: string };
 
-/** Whether the proof shows that the line (a record as exported, without its newline) stands in the log. */
+/** Whether the proof shows that the line (an exported record, without its newline) is in the log. */
 export function checkTlogProof(proof: string, line: string, verifier: Verifier): CheckedProof {
   const parsed = parse(proof);
   if (parsed === null) return { kind: "not-proved", why: "the file is not a proof (tlog-proof)" };

@@ -35,7 +35,7 @@ export function openSigner({ folder, random, signedBy = null }: SignerFiles): Si
   return { ...listed, privateKey };
 }
 
-/** For a private key that is lost for good. The public key still verifies old signatures, so it is kept, renamed. */
+/** Used when the private key is permanently lost. The public key still verifies old signatures, so it is renamed and kept. */
 export function setPublicHalfAside(folder: string, now: number): void {
   const { secret, open } = filesIn(folder);
   if (existsSync(secret) || !existsSync(open)) return;

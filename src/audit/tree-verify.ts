@@ -9,7 +9,7 @@ export interface Inclusion {
   readonly root: Uint8Array;
 }
 
-/** True only when the leaf stands at that index of the tree with that root. */
+/** True only if the leaf is at that index of the tree with that root. */
 export function verifyInclusion({ leaf, index, size, proof, root }: Inclusion): boolean {
   if (!isCount(index) || !isCount(size) || index >= size || ![leaf, root, ...proof].every(isHash)) return false;
   let at = BigInt(index);

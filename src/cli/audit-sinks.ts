@@ -31,7 +31,7 @@ export async function openSink(to: string, caFile: string | undefined, env: Node
   }
 }
 
-/** As typed, as the AWS CLI takes it. A `URL` would escape it, and end it at `?` or `#`. */
+/** Takes the prefix as typed, like the AWS CLI. A `URL` would escape it, and end it at `?` or `#`. */
 function prefixOf(to: string): string {
   const parts = to.replace(/^[^/]*\/\/[^/]*\/*|\/+$/g, "");
   // HTTP clients resolve these, so the object would get another key.

@@ -10,7 +10,7 @@ export interface CliCommand {
   readonly help: string;
   /** Scripts take its exit status 0 as an approval. */
   readonly isGate?: true;
-  /** It needs the bot's secrets, so it reads countersign.env beside the configuration. */
+  /** The command needs the bot's secrets, so it reads countersign.env next to the configuration. */
   readonly readsEnvFile?: true;
   readonly load: () => Promise<CliRun>;
 }

@@ -82,7 +82,7 @@ export function diagnosisLines({ cluster, diagnosis }: DiagnosisResult, isWhole:
   }
 }
 
-/** What to paste comes below its sentence, which may be a warning. */
+/** The command to paste comes below its sentence, which may be a warning. */
 const stepLines = (next: Next, cluster: string): readonly string[] =>
   next.kind === "run"
     ? [`   → /ops ${commandOf(next, cluster)}`]

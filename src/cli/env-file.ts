@@ -1,5 +1,5 @@
-// Reads and writes countersign.env, the file of secrets beside the configuration.
-// Its format is that of `kubectl create secret --from-env-file`: NAME=VALUE, with the value as it stands.
+// Reads and writes countersign.env, the file of secrets next to the configuration.
+// It has the format of `kubectl create secret --from-env-file`: NAME=VALUE, with the value taken literally.
 import { existsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { mebibyte, readLimited } from "../core/files/read-limited.ts";

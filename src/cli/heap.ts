@@ -29,7 +29,7 @@ export function heapFlags(limitBytes: number | null, given: string): readonly st
   ];
 }
 
-/** What this process lacks. The operator's own flags, also in NODE_OPTIONS, stay as they are. */
+/** Returns the flags that this process lacks. The operator's own flags, also those in NODE_OPTIONS, are kept. */
 export function missingHeapFlags(env: NodeJS.ProcessEnv): readonly string[] {
   // Without a limit it is 0, or a number beyond the machine's memory.
   const limit = process.constrainedMemory();

@@ -99,7 +99,7 @@ export async function runInit(argv: readonly string[], env: NodeJS.ProcessEnv, b
     await afterWriting?.();
     return await finish(questions, { draft, config, changed, build }, { ...env, ...Object.fromEntries(draft.secrets) });
   } catch (error) {
-    // Whoever answers questions needs no list of flags.
+    // A person who answers the questions needs no list of flags.
     if (error instanceof UsageError && questions.isInteractive) questions.warn(redact(error.message));
     else if (!(error instanceof Cancelled)) throw error;
     questions.print("Stopped. No file was written.");
@@ -165,7 +165,7 @@ async function setUp(run: WholeRun): Promise<() => Promise<void>> {
   const approvers = await askApprovers(questions, workspace, { count: approvals ?? 1, allowLockout });
   config.add(["groups"], { name: "engineers", ...engineers.source }, engineers.comment);
   config.add(["groups"], { name: "approvers", ...approvers.source }, approvers.comment);
-  // In full, so that a start from another folder does not begin a second store.
+  // Use the absolute path, so that a start from another folder does not create a second store.
   const inFull = (name: string): string => resolve(beside(draft, name));
   if (draft.values === null) config.set(["dataDirectory"], inFull(".countersign"));
   const checkpoints = draft.values === null ? inFull("countersign-checkpoints") : "/var/lib/countersign-checkpoints";

@@ -107,7 +107,7 @@ const nobody = {
 /** The ports that the CLI provides. A verb that needs another one needs the running bot. */
 const portsHere: ReadonlySet<string> = new Set(["clock", "clusters", "manifests", "pastChanges"]);
 
-/** Of all outside systems it needs only chart repositories, which it just reads. */
+/** Chart repositories are the only outside systems that it needs, and it only reads them. */
 const isHelmUpgrade = ({ name }: AnyAction): boolean => name === "helm upgrade";
 
 const isPlannedHere = (action: AnyAction): boolean =>

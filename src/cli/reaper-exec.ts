@@ -1,4 +1,4 @@
-// Reads the flags that let the reaper run an exec plugin. It has no configuration, so they stand for `clusters[].exec`.
+// Reads the flags that let the reaper run an exec plugin. It has no configuration, so they replace `clusters[].exec`.
 import { isAbsolute } from "node:path";
 import type { ExecConfig } from "../core/config/config.ts";
 import { isOwnVariable } from "../core/secrets/own-variables.ts";

@@ -59,7 +59,7 @@ function withoutCluster({ kind, level, says, object }: RiskFact): RiskFact {
   return { kind, level, says: cut(says), object: cut(object) };
 }
 
-/** The manifest as if it were created as it stands: defaults and admission of a real cluster may add to it. */
+/** Treats the manifest as created unchanged. A real cluster's defaults and admission may add to it. */
 function asCreation(document: ManifestDocument): PreviewedChange {
   const content: JsonObject = document.content;
   const kind = kindOf(content);

@@ -5,7 +5,7 @@ import type { WriteChunk } from "./log-lines.ts";
 export function standardError(): WriteChunk {
   if (!isPipe()) return (piece, done) => writeAll({ piece, done }, 0);
   const { stderr } = process;
-  // Each write gets its own error through its callback. A closed reader is no fault of the bot's.
+  // Each write gets its own error through its callback. A closed reader is not a fault of the bot.
   stderr.on("error", () => undefined);
   return (piece, done) => void stderr.write(piece, (error) => done(error ?? null, error ? 0 : piece.length));
 }

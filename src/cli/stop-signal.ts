@@ -1,6 +1,6 @@
 // Waits for SIGINT or SIGTERM, and treats signals that arrive together as one.
 
-/** Of one Ctrl-C, npm, a shell or a supervisor of the whole group may pass on several signals: they count as one. */
+/** npm, a shell or a supervisor may turn one Ctrl-C into several signals. Within this time they count as one. */
 const sameForMs = 5_000;
 
 /** A further signal after that ends the process at once, so that a stop that hangs can be cut short. */

@@ -5,7 +5,10 @@ import { partsNeedingApproval, pickParts } from "./approved-sections.ts";
 /** Earlier versions asked for approval of these only if a server had `auth`. */
 const readSystems = ["prometheus", "jaeger", "grafana", "victorialogs", "loki", "elasticsearch", "zipkin", "tempo"];
 
-/** What earlier versions took from the file without approval. Add nothing: a new key has no value to carry over. */
+/**
+ * The keys that earlier versions took from the file without approval. Add nothing here, because a new key has no value
+ * to carry over.
+ */
 const formerlyFree: readonly string[] = [
   "channels",
   "afterChange",

@@ -80,9 +80,9 @@ export interface Deps {
   readonly audit: AuditView;
   /** Returns a person's names in a cluster. Null until they sign in, so nothing is granted to them before. */
   readonly clusterNamesOf: (person: Person, cluster: string) => ClusterNames | null;
-  /** Systems besides Kubernetes in which people get temporary memberships. */
+  /** The systems other than Kubernetes in which people get temporary memberships. */
   readonly accessTargets: AccessTargets;
-  /** Changes in outside systems, besides memberships. */
+  /** Changes in outside systems, other than memberships. */
   readonly effects: Effects;
   /** The approval service's callers and keys. Absent where nothing can call it. */
   readonly statements?: Statements;
@@ -132,7 +132,7 @@ export interface PendingStepUp {
   readonly request: Request;
   /** Pass this to `vote` again, unchanged, with the proof of the sign-in. Its form token lasts half an hour. */
   readonly input: VoteInput;
-  /** What the sign-in must show for this vote; null where no rule says how fresh or strong. */
+  /** What the sign-in must prove for this vote. null if no rule sets its freshness or strength. */
   readonly demands: StepUp | null;
 }
 

@@ -49,7 +49,7 @@ export async function runImmediate(handling: CommandDeps, understood: ResolvedCo
     : { kind: "message", message: done, audience: "asker" };
 }
 
-/** The form that a verb asks for first; null where it has none, or where this is what came out of it. */
+/** Returns the form that a verb asks for first, or null if it has none or this command came from it. */
 async function formOf({ ports, invoked, commandContext, input }: ResolvedCommand): Promise<OwnForm | Refusal | null> {
   const { action, args, invocation } = invoked;
   if (action.form === undefined) return null;

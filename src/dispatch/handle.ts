@@ -187,7 +187,7 @@ export function settleArguments(parsed: Parsed, { person, requestedAt }: Command
 
 type WithDocument = { readonly kind: "parsed"; readonly parsed: Parsed } | Exclude<Reply, { kind: "nothing" }>;
 
-/** A verb that takes a manifest gets the one that came along, or the surface opens a form for it. */
+/** A verb that takes a manifest gets the attached one. Otherwise the surface opens a form for it. */
 async function documentOf(
   handling: CommandDeps,
   parsed: Parsed,

@@ -1,5 +1,5 @@
-// Plans a Flux sync again without the fetch of its source where the policy or a freeze stops that fetch.
-// The fetch also reaches other apps, and what holds for those must not take the plain sync away.
+// Plans a Flux sync again without fetching its source, if the policy or a freeze blocks that fetch.
+// The fetch also affects other apps, and their restrictions must not block the plain sync.
 
 import { isEnough } from "../approvals/policy/steps.ts";
 import type { Decision } from "../core/policy/policy.ts";
@@ -16,7 +16,7 @@ import { questionAbout } from "./plan/question.ts";
 
 interface Planning extends Pick<PlanInput, "commandContext" | "digestKey"> {
   readonly invoked: Invoked;
-  /** Nobody may be there to approve more, so a step of a run also leaves out a fetch that would need that. */
+  /** Nobody may be available to approve more, so a step of a run also skips a fetch that would need that. */
   readonly isStep?: true;
   readonly runbook?: string | undefined;
 }

@@ -51,7 +51,7 @@ export async function invokeCanI(verbs: Verbs, clusters: Clusters, asked: Asked)
   const { parsed, context } = asked;
   const { target: word, ...typed } = parsed.typed;
   if (word === undefined || typed.kind !== undefined) return invokeOnTarget(verbs, clusters, asked);
-  // Of a namespace, `delete` means the object itself, not all that is in it.
+  // For a namespace, `delete` means the object itself, not everything in it.
   if (typed.verb?.toLowerCase() === "delete" && meansNamespace(/([^:/]+)\/[^/]+$/.exec(word)?.[1] ?? ""))
     return invoke(clusters, { ...parsed, typed: { ...parsed.typed, kind: "namespaces" } }, context);
   const found = await invokeOnTarget(verbs, clusters, asked);

@@ -87,7 +87,7 @@ export class Feeder {
     const isStarted = work.room(this.#lane) > 0 && (await hintConsumer.start(this.#lane, job.id));
     if (isStarted) return;
     if (!this.#keepsDueJobs()) return this.#giveSoon(job);
-    // The round sets a short timer, in case no further slot becomes free. One that is under way may have missed this job.
+    // The round sets a short timer, in case no further slot becomes free. A running round may have missed this job.
     const isInRound = this.#wakesAt === Number.POSITIVE_INFINITY;
     if (isInRound || !this.#hasWaitingJobs || work.room(this.#lane) > 0) this.look();
   }

@@ -2,7 +2,7 @@
 // The API server names no manager for a write to `scale` where none owned the replicas, as after a scaling to 0.
 import { at, type JsonObject, listAt, numberAt, textAt } from "../core/json/json.ts";
 
-/** Of the workload's namespace. Those about other workloads are ignored. */
+/** The autoscalers of the workload's namespace. Those of other workloads are ignored. */
 export interface Autoscalers {
   readonly horizontal: readonly JsonObject[];
   readonly scaledObjects: readonly JsonObject[];
@@ -53,7 +53,7 @@ const controllersOf = (autoscaler: JsonObject): readonly string[] =>
     .filter((one) => textAt(one, "subresource") === "status")
     .map((one) => textAt(one, "manager"));
 
-/** What the HorizontalPodAutoscaler that KEDA makes tells of a ScaledObject that can't be read. */
+/** Derives a ScaledObject that can't be read from the HorizontalPodAutoscaler that KEDA creates for it. */
 const scaledObjectBehind = (horizontal: JsonObject): readonly JsonObject[] =>
   listAt(horizontal, "metadata", "ownerReferences").some((one) => textAt(one, "kind") === "ScaledObject")
     ? [{ spec: { idleReplicaCount: 0, minReplicaCount: numberAt(horizontal, 1, "spec", "minReplicas") } }]

@@ -5,7 +5,7 @@ import { type JobStatus, jobStatus } from "./job-status.ts";
 
 type Judge = (object: JsonObject) => JobStatus;
 
-/** Phases such as FinalizingPartiallyFailed are no end yet: Velero still writes. */
+/** Phases such as FinalizingPartiallyFailed are not final, because Velero is still writing. */
 const veleroFailures = ["Failed", "PartiallyFailed", "FailedValidation", "Deleting"];
 const postgresFailures = ["failed", "walArchivingFailing", "invalid backup definition"];
 

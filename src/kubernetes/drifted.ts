@@ -8,7 +8,7 @@ export function driftedFields(declared: JsonObject, live: JsonObject): readonly 
   return [...new Set(["spec", "data", "binaryData"].flatMap((key) => differences(declared[key], live[key], key)))];
 }
 
-/** A dry run allocates other addresses and ports than the write, and a restart is no drift. */
+/** A dry run allocates other addresses and ports than the write, and a restart is not drift. */
 const unstable = /^(clusterIPs?|nodePort|healthCheckNodePort|kubectl\.kubernetes\.io\/restartedAt)$/;
 
 /** The result of a dry run as a manifest: without what differs anyway, and without values that were hidden as secrets. */

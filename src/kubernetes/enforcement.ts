@@ -12,9 +12,9 @@ export interface Enforcement {
   /** The slash command. */
   readonly command: string;
   readonly namespaces: readonly string[];
-  /** Kinds that are guarded besides workloads, RBAC and networking. */
+  /** The kinds that are guarded in addition to workloads, RBAC and networking. */
   readonly listed: readonly ListedKind[];
-  /** Exempt users and groups, besides the usual controllers. */
+  /** The users and groups that are exempt in addition to the usual controllers. */
   readonly exempt: readonly string[];
   /** Users of runbooks and schedules. They carry the request, but no approved group. */
   readonly accounts: readonly string[];

@@ -38,7 +38,7 @@ export function syncProblem(external: JsonObject): string {
   return readyWithoutSync.find(([pattern]) => pattern.test(message))?.[1] ?? message;
 }
 
-/** What a refresh destroys if the store has lost a value. With Merge, the status still says that it is synced. */
+/** Warns of what a refresh destroys if the store has lost a value. With Merge, the status still reports it as synced. */
 export function deletionWarnings(external: JsonObject): readonly string[] {
   const policy = textAt(external, "spec", "target", "deletionPolicy");
   const secret = `the ${formatTarget(external)} (deletionPolicy: ${policy})`;

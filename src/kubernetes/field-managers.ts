@@ -105,7 +105,7 @@ function union(a: Fields, b: Fields): Fields {
   const both: Record<string, Json> = { ...a };
   for (const [element, below] of Object.entries(b)) {
     const other = mapAt(a, element);
-    // An empty map stands for the element itself, which `.` says once something stands beside it.
+    // An empty map means the element itself. Once the map has other keys, `.` marks the element.
     const joined = Object.hasOwn(a, element) ? { ...union(other, mapAt(b, element)) } : below;
     if (isJsonObject(joined) && Object.hasOwn(a, element) && Object.keys(joined).length > 0) {
       const itself = isMember(other) || isMember(mapAt(b, element));

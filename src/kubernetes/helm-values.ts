@@ -3,7 +3,7 @@ import { at, isJsonObject, type Json, type JsonObject, listAt, mapAt } from "../
 import type { Assignment, ValuePath } from "../core/records/helm.ts";
 import { isPlainName } from "../core/secrets/secret-names.ts";
 
-/** As `--set` changes the values of a file: an index changes one item, and a gap in a list is null. */
+/** Changes the values like `--set`: an index changes one item, and a gap in a list is null. */
 export function assignedValues(base: JsonObject, assignments: readonly Assignment[]): JsonObject {
   const assign = (values: Json, { path, value, isRemoval }: Assignment): Json =>
     isRemoval ? withoutValue(values, path) : withValue(values, path, value);

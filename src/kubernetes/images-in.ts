@@ -2,7 +2,7 @@
 import { at, isJsonObject, type Json, type JsonObject, listAt, textAt } from "../core/json/json.ts";
 import { listContainers } from "../core/kube/containers.ts";
 
-/** As they are typed after `set image`: `NAME=IMAGE`, with `*` where no container is named. */
+/** Returns the images as they are typed after `set image`: `NAME=IMAGE`, with `*` if no container is named. */
 export function imagesIn(object: JsonObject): readonly string[] {
   return [...new Set(below(object.spec, "spec"))];
 }

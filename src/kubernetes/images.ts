@@ -6,7 +6,7 @@ export function shortImage(image: string): string {
 }
 
 export interface ImageName {
-  /** With its registry, as it is written. */
+  /** The repository with its registry, as written. */
   readonly repository: string;
   /** "" where it has none, as for `digest`. */
   readonly tag: string;

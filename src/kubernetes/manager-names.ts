@@ -23,7 +23,10 @@ const controllers = [
   /^(openshift-controller-manager|service-ca-operator|prometheusoperator)$/i,
 ];
 
-/** A well-known controller, whose writes are its job. Helm is none: it has a job only on its own objects. */
+/**
+ * Whether it is a well-known controller, whose writes are expected. Helm is not one, because it is expected to write
+ * only its own objects.
+ */
 export const isControllerManager = (manager: string): boolean =>
   appKindOfManager(manager) !== null || controllers.some((pattern) => pattern.test(manager));
 

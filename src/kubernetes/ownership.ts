@@ -90,7 +90,7 @@ function budgetFacts(object: JsonObject, name: string, budget: JsonObject): read
   const isAbout = sameNamespace(object, budget) && selectorMatches(at(budget, "spec", "selector"), podLabels);
   if (!isAbout || Object.keys(podLabels).length === 0) return [];
   if (at(budget, "status", "disruptionsAllowed") !== 0) return [];
-  // Where there are no pods none can be disrupted, and the server counts zero all the same.
+  // Without pods nothing can be disrupted, although the server still reports zero allowed disruptions.
   if (at(budget, "status", "expectedPods") === 0) return [];
   const says = `PodDisruptionBudget ${textAt(budget, "metadata", "name")} allows no disruption now.`;
   return [{ kind: "pdb-blocks", level: "medium", says, object: name }];

@@ -21,7 +21,7 @@ const isCounted = ({ phase, reason }: PodSummary): boolean =>
 
 const isStuck = ({ reason }: PodSummary): boolean => reason !== "CrashLoopBackOff" && startFailures.has(reason);
 
-/** One restart is no sign of trouble: many programs exit once while what they need is still starting. */
+/** One restart is not a sign of trouble, because many programs exit once while a dependency is still starting. */
 function isRestarting(pod: PodSummary, now: number): boolean {
   if (pod.reason === "CrashLoopBackOff") return true;
   return pod.restarts >= 2 && !isStuck(pod) && pod.restartedSeconds * 1_000 >= now - latelyMs;

@@ -3,10 +3,10 @@
 /** The characters of generated names (apimachinery pkg/util/rand). */
 const random = "[bcdfghjklmnpqrstvwxz2456789]";
 const generated = `${random}{5}`;
-/** What stands before those five is cut to this length (apiserver pkg/storage/names). */
+/** The part before those five characters is cut to this length (apiserver pkg/storage/names). */
 const maxBaseLength = 58;
 
-/** By kind: what stands between the workload's name with its dash and what is generated, and how long that can be. */
+/** By kind: the part between the workload's name with its dash and the generated suffix, and its maximum length. */
 const between: Readonly<Record<string, readonly [pattern: string, longest: number]>> = {
   Deployment: [`${random}{1,10}-`, 11],
   Rollout: [`${random}{1,10}-`, 11],

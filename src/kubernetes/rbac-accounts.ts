@@ -30,7 +30,8 @@ export function accountObjects(
   const reading = config.accounts.filter((one) => !writing.includes(one));
   const rules = [
     ...(reading.length === 0 ? [] : impersonating({ ...namesOf(reading), constrained })),
-    // A constrained right to write would hold for every person whom the bot may act as; the plain one holds for these names only.
+    // A constrained right to write would apply to every person whom the bot may act as. The plain one applies only to
+    // these names.
     ...(writing.length === 0 ? [] : [...impersonating({ ...namesOf(writing), constrained: false }), requestRule]),
     reviewRule,
   ];

@@ -42,7 +42,7 @@ const jobRules: readonly Rule[] = [
   listAndWatch("postgresql.cnpg.io", ["backups", "clusters", "scheduledbackups"]),
 ];
 
-/** What the bot itself must watch for the channels. It asks for metadata only. */
+/** Returns the rights that the bot itself needs to watch for the channels. It asks for metadata only. */
 export function watchTriggerObjects(
   bot: BotAccount,
   followsAnnotations: boolean,

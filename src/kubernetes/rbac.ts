@@ -41,7 +41,7 @@ export interface RbacInput {
   readonly bot: BotAccount;
   /** The change verbs by role, with the rights that their calls need. Verbs without any get no role. */
   readonly verbs: readonly { readonly role: string; readonly access: readonly AccessRule[] }[];
-  /** What `apply` and `delete` may work on. */
+  /** The kinds that `apply` and `delete` may work on. */
   readonly listed: readonly ListedKind[];
   /** The catalogue's roles, by name. Without any, nothing can be granted. */
   readonly granted: Granted;
@@ -98,7 +98,7 @@ export function rbacObjects(input: RbacInput): readonly JsonObject[] {
   ];
 }
 
-/** What decides which rules a verb's calls need. */
+/** The input that decides which rules a verb's calls need. */
 export type WriteInput = Pick<RbacInput, "verbs" | "listed" | "granted" | "clusterScoped" | "installation">;
 
 /** The verbs that get any right, each by the name of its approved group. */
@@ -197,7 +197,7 @@ function actRules(roles: readonly { readonly rules: ScopedRules }[]): ScopedRule
   const acts = (of: (rules: ScopedRules) => readonly Rule[]): readonly Rule[] => {
     const called = roles.flatMap(({ rules }) => of(rules)).filter(({ verbs }) => !verbs.includes("bind"));
     const writes = called.map((rule) => ({ ...rule, verbs: rule.verbs.filter((verb) => !reads.includes(verb)) }));
-    // A rule without a verb is no rule to the API server.
+    // The API server rejects a rule without a verb.
     return merged(writes.filter(({ verbs }) => verbs.length > 0)).map((rule) => ({
       ...rule,
       verbs: rule.verbs.map((verb) => onBehalf + verb),

@@ -7,7 +7,8 @@ const maxDepth = 6;
 /** No Secret with a value is shorter, however it is packed. */
 const minPackedLength = 24;
 
-// A key as JSON, YAML, or either within JSON writes it: any number of backslashes stand before a quote or a line's end.
+// Matches a key in JSON, YAML, or either within JSON, where any number of backslashes may precede a quote or a line
+// end.
 const key = (name: string): string => `(?:^|[\\s{,'"\\\\]|\\\\[nrt])${name}\\\\*["']?\\s*:`;
 const apiVersion = new RegExp(key("apiVersion"));
 const kind = new RegExp(key("kind"));
@@ -15,7 +16,7 @@ const kindSecret = new RegExp(`${key("kind")}\\s*\\\\*["']?Secret(?:List)?(?![A-
 const values = new RegExp(key("(?:data|stringData)"));
 /** A step of a patch that a tool keeps, to repeat or to undo it (RFC 6902). */
 const patchOfValues = new RegExp(`${key("path")}\\s*\\\\*["']?/(?:data|stringData)(?![A-Za-z])`);
-/** In one line, or wrapped as `base64` wraps it. */
+/** Matches it in one line, or wrapped as `base64` wraps it. */
 const packed = /(?:[A-Za-z0-9+/_-]{60,}(?:\s|\\+[nr])+)+[A-Za-z0-9+/_-]*={0,2}|[A-Za-z0-9+/_-]{24,}={0,2}/g;
 
 /** Returns the text and every text packed in it as base64, compressed or not. null if that exceeds the limits. */
@@ -77,7 +78,7 @@ function unpack(run: string): { readonly text: string } | "too large" | null {
 /** gzip as Helm and Rancher keep it, zlib and zstd as libraries write it, zip as some operators do; null of anything else. */
 function decompressed(bytes: Buffer): Buffer | null {
   if (bytes.length < 4) return null;
-  // What was cut off is read as far as it goes.
+  // Truncated data is read as far as it goes.
   const options = { maxOutputLength: maxBytes, finishFlush: constants.Z_SYNC_FLUSH };
   const start = bytes.readUInt32LE(0);
   if (start === 0x04034b50 && bytes.length > 30)

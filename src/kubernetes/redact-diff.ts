@@ -1,4 +1,4 @@
-// Replaces secrets with tags on both sides of a diff for display. What is stored, hashed and sent stays exact.
+// Replaces secrets with tags on both sides of a diff, for display only. Stored, hashed and sent data stays exact.
 import { randomBytes } from "node:crypto";
 import type { Json, JsonObject } from "../core/json/json.ts";
 import { tagFields, tagSecret } from "./redact.ts";

@@ -33,7 +33,7 @@ function placeUnder(field: string, place: Place): Place {
   return peoplesMap.test(field) ? "people's" : "Kubernetes'";
 }
 
-/** `readable` lists names that stay visible, besides those of the objects, even if a Secret holds the same text. */
+/** `readable` lists further names that stay visible like those of the objects, even if a Secret holds the same text. */
 export function knownSecrets(key: Uint8Array, readable: readonly string[] = []): KnownSecrets {
   const search = new SecretSearch();
   const names = new Set(readable);

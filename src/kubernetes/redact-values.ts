@@ -36,7 +36,7 @@ const maxTextLength = 100_000;
 function partsOf(value: Buffer): readonly Buffer[] {
   const text = value.toString("utf8");
   const named = [...text.matchAll(assigned)].flatMap(([, name = "", part = ""]) => (isSecretName(name) ? [part] : []));
-  // Of keys and certificates each line, since they are written with an indentation elsewhere.
+  // Collect each line of keys and certificates, because they are indented elsewhere.
   const lines = text.length > maxTextLength ? [] : (text.match(/^[A-Za-z0-9+/=]{40,}$/gm) ?? []);
   const inUrls = [...text.matchAll(credentials)].map(([, part = ""]) => part);
   return [value, ...[text.trim(), ...named, ...lines, ...inUrls].map((part) => Buffer.from(part, "utf8"))];

@@ -82,7 +82,7 @@ export function splitText(split: Json): string {
   return [...new Set(rules.map((rule) => rule.join(", ")))].join("; ");
 }
 
-/** The name of the Service that a host stands for, or null if it is not in this namespace. */
+/** Returns the name of the Service that a host refers to, or null if it is not in this namespace. */
 export function serviceOfHost(host: string, namespace: string): string | null {
   const [name = "", its = namespace, svc = "svc"] = host.split(".");
   return its === namespace && svc === "svc" && /^[a-z0-9-]+$/.test(name) ? name : null;

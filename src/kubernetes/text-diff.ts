@@ -14,7 +14,7 @@ export function textDiff(name: string, before: JsonObject | null, after: JsonObj
   return exactDiff(name, redactSide(name, before), redactSide(name, after));
 }
 
-/** Hides nothing. Of what is too large to compare, it gives everything between the first and last difference. */
+/** Hides nothing. If the texts are too large to compare, it returns everything between the first and last difference. */
 export function exactDiff(name: string, before: JsonObject | null, after: JsonObject | null): string {
   const old = before === null ? "" : exactYaml(before);
   const now = after === null ? "" : exactYaml(after);

@@ -9,7 +9,7 @@ export type Running = {
   readonly cluster: string;
   /** `control plane`, `nodes`, or `shop/deployment/checkout app`. */
   readonly what: string;
-  /** Of Kubernetes, or a whole image name. */
+  /** The Kubernetes version, or a whole image name. */
   readonly version: string;
   /** Not all of its pods are updated. */
   readonly isRolling?: true;
@@ -86,7 +86,7 @@ export function compareVersions(running: readonly Running[]): readonly ComparedV
     .sort((a, b) => rank(a) - rank(b) || a.what.localeCompare(b.what));
 }
 
-/** Rows of name, before and after. What an incomplete reading lacks counts as neither new nor removed. */
+/** Returns rows of name, before and after. An entry that an incomplete reading lacks counts as neither new nor removed. */
 export function movedVersions(before: VersionsRead, after: VersionsRead): readonly (readonly string[])[] {
   const byName = ({ running }: VersionsRead) => Map.groupBy(running, ({ cluster, what }) => `${cluster}: ${what}`);
   const [old, now] = [byName(before), byName(after)];

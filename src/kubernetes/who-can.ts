@@ -8,7 +8,7 @@ import type { RightsRule } from "../core/kube/rights.ts";
 export interface Holder {
   /** `Group`, `User` or `ServiceAccount`. */
   readonly kind: string;
-  /** Of a service account with its namespace: `shop/deployer`. */
+  /** A service account's name includes its namespace: `shop/deployer`. */
   readonly name: string;
   /** null: in the whole cluster. */
   readonly namespace: string | null;

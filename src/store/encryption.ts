@@ -6,7 +6,7 @@ import type { PreviewedChange, Shown } from "../core/records/object-change.ts";
 import type { EffectChange, Invocation, PlannedChange, Undo } from "../core/records/plan.ts";
 import { awaitsFollowUp, isOver, type Request } from "../core/records/request.ts";
 
-/** What leaves the request's JSON when its plan is sensitive. */
+/** The data that is removed from the request's JSON if its plan is sensitive. */
 interface Secrets {
   readonly invocation: Invocation;
   readonly undo: Undo;
@@ -110,7 +110,7 @@ function withoutValues(plan: Request["plan"], hides: (change: PreviewedChange) =
   const changes = plan.changes.map((change): PlannedChange => {
     if (change.kind === "effect") return { ...change, input: {}, before: null, ...(change.unshown && { unshown: {} }) };
     if (change.kind !== "object") return change;
-    // What people could see is what may stay in the clear.
+    // Only what people could see may stay unencrypted.
     const { shown, ...rest } = change;
     const kept = hides(change) ? { before: null, after: null } : shown;
     return { ...rest, call: { ...change.call, body: null }, ...kept };

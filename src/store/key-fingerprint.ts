@@ -61,7 +61,7 @@ export function anotherKeyText({ directory }: Pick<KeyLocation, "directory">): s
   return `${directory}/keys/requests.key is not the key that this store was written with.`;
 }
 
-/** As it stands in the setting `requests-key`: JSON. */
+/** Returns the fingerprint as JSON, as the setting `requests-key` stores it. */
 export function fingerprintOf(key: Uint8Array): string {
   return JSON.stringify(createHash("sha256").update("countersign requests.key\n").update(key).digest("hex"));
 }

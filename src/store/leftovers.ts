@@ -1,4 +1,4 @@
-// Finds and prunes expired rows that retention covers besides requests and audit records, a few at a time.
+// Finds and prunes the expired rows that retention covers other than requests and audit records, a few at a time.
 
 import { type RawBuilder, sql } from "kysely";
 import type { LeftoverReads, Leftovers } from "../core/ports/pruning.ts";

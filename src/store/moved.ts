@@ -62,7 +62,7 @@ function checkpointWal(file: string): void {
   }
 }
 
-/** Of the files NAME, NAME-2, NAME-3 and so on. */
+/** Returns the last of the files NAME, NAME-2, NAME-3 and so on. */
 function lastOf(directory: string, name: string): { readonly name: string; readonly number: number } | null {
   const found = (existsSync(directory) ? readdirSync(directory) : []).flatMap((one) => {
     const [start, number = "1", ...more] = one.split("-");

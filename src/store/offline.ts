@@ -108,7 +108,7 @@ export function* storedLines(directory: string): Generator<string> {
   }
 }
 
-/** As `AuditReads.lines`. */
+/** Works like `AuditReads.lines`. */
 export function storedPage(directory: string, afterSeq: number, limit: number): readonly StoredLine[] {
   const database = openOffline(directory);
   try {

@@ -9,7 +9,7 @@ export type CachedRequestRow = Pick<RequestRow, "revision" | "body" | "secret">;
 /** Without `secret` where that is to stay as it is stored. */
 export type NextRequestRow = Omit<RequestRow, "secret" | "pruned"> & Partial<Pick<RequestRow, "secret">>;
 
-/** So many requests of waiting transactions are read together with the one that is asked for. */
+/** This many requests of waiting transactions are read together with the requested one. */
 const maxReadAhead = 15;
 
 export const selectRequestRows = (places: string, more = ""): string =>

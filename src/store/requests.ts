@@ -104,7 +104,7 @@ export async function replaceRequest(
   transaction: Transaction,
   of: {
     readonly next: Request;
-    /** As this transaction read it, if it did. */
+    /** The request as this transaction read it, if it did. */
     readonly before: Request | undefined;
     readonly expectedRevision: number;
     readonly sealer: Encryptor;

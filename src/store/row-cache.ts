@@ -33,7 +33,7 @@ export class RowCache {
   }
 }
 
-/** The rows as one transaction sees them. Whoever writes a row of a cached table must `set` it. */
+/** The rows as one transaction sees them. Code that writes a row of a cached table must `set` it. */
 export class TransactionRows {
   readonly #shared: RowCache;
   readonly #own = new Map<string, Row | null>();

@@ -103,7 +103,8 @@ export function storeOn(backend: Backend, options: StoreOptions): Store {
           putMessages(transaction, messages, options.clock.now());
           return value;
         }, reads?.request)
-        // Also after a failed transaction: its commit may have been in progress when it was abandoned.
+        // This also runs after a failed transaction, because its commit may have been in progress when it was
+        // abandoned.
         .finally(() => {
           if (wrote.delegations > 0) delegations.forget();
         });

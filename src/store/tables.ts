@@ -156,7 +156,7 @@ export interface LinkRow {
   linked_at: number;
   ended_at: number | null;
   revision: number;
-  /** The link's JSON: what the provider said of the person, and no token. */
+  /** The link's JSON: the provider's data about the person, without any token. */
   body: string;
   /** 1 once retention has deleted the provider's claims and groups. */
   pruned: number;

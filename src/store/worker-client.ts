@@ -91,7 +91,7 @@ export class WorkerClient {
     this.#lastId += 1;
     const id = this.#lastId;
     return new Promise((resolve, reject) => {
-      // One more turn of the loop: a main thread that was itself busy must not be taken for a hanging disk.
+      // Wait one more turn of the loop, so that a busy main thread is not mistaken for a hanging disk.
       const timer = setTimeout(() => setImmediate(() => this.#late(id)), this.#options.deadlineMs);
       timer.unref();
       this.#waiting.set(id, { resolve, reject, timer });

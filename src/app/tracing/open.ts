@@ -4,7 +4,7 @@ import type { Log } from "../../core/ports/log.ts";
 import type { TracedSpans } from "./spans.ts";
 
 export interface OpenTracing extends TracedSpans {
-  /** Sends what is gathered, some seconds at most. */
+  /** Flushes the buffered spans, for a few seconds at most. */
   close(): Promise<void>;
 }
 
@@ -38,7 +38,7 @@ export async function openTracing(settings: TracingSettings): Promise<OpenTracin
       "service.version": version,
       "service.instance.id": instance,
     }),
-    // By the trace's id alone: all processes keep the same requests.
+    // Sample by the trace's id alone, so that all processes keep the same requests.
     sampler: new sdk.TraceIdRatioBasedSampler(percent / 100),
     idGenerator: {
       generateTraceId: () => next?.traceId ?? ids.generateTraceId(),

@@ -86,7 +86,7 @@ function listType(elements: readonly Expr[], checking: TypeCheckContext): CelTyp
 
 type Loop = Extract<Expr["exprKind"], { case: "comprehensionExpr" }>["value"];
 
-/** What `exists`, `all`, `exists_one`, `filter` and `map` are expanded to by the parser. */
+/** The parser expands `exists`, `all`, `exists_one`, `filter` and `map` to such a loop. */
 function loopType(
   { iterRange, iterVar, accuVar, accuInit, loopStep, result }: Loop,
   checking: TypeCheckContext,

@@ -59,7 +59,7 @@ export function approversToCall(request: Request, facts: CallFacts): readonly Pe
   return [...first, ...(isUrgent ? reserve : reserve.slice(0, isCovered ? 0 : 1))].map(({ person }) => person);
 }
 
-/** Whoever has a stand-in comes last. Among equals the order changes daily, so that it is not always the same people. */
+/** People who have a delegate come last. Among equals the order changes daily, so that the same people are not always called. */
 function inOrder(
   people: readonly Candidate[],
   { notified, shifts, involved, away, now }: CallFacts & { readonly away: ReadonlySet<string> },

@@ -111,7 +111,7 @@ export type LifecycleEvent =
     }
   /** Approved, and not yet started for this reason. */
   | { readonly kind: "waits"; readonly says: string }
-  /** Approved, but what it would do is refused for good: it ends, and nothing was written. */
+  /** The request was approved, but its change is permanently refused. It ends, and nothing was written. */
   | { readonly kind: "abandoned"; readonly says: string }
   /** The goal of the plan with this digest is reached: it ends, and nothing was written. */
   | { readonly kind: "already-done"; readonly by: RequestId | null; readonly digest: Digest }
@@ -157,7 +157,7 @@ export interface Eligibility {
   readonly weakGroups: readonly GroupName[];
   /** Expired groups, from a sign-in that is too old. They are not in `groups`, and count only for denying. */
   readonly lapsedGroups?: readonly GroupName[];
-  /** Those of `weakGroups` that a new sign-in may confirm. */
+  /** The `weakGroups` that a new sign-in may confirm. */
   readonly unconfirmedGroups?: readonly GroupName[];
   /** The bot is still trying to renew the expired groups. */
   readonly isRenewing?: true;

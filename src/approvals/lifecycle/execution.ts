@@ -326,7 +326,7 @@ export function recovered(request: Request, event: Of<"recovered">, { now }: Lif
   const next: Request = {
     ...request,
     execution: { ...execution, runner: event.runner, fence: execution.fence + 1, leaseUntil: now + event.leaseMs },
-    // Once all is written nothing is in doubt, and the next holder only goes on waiting.
+    // Once everything is written, no outcome is in doubt, and the next holder only continues to wait.
     says: request.state === "executing" ? "interrupted; checking what was done" : request.says,
   };
   const evidence = `the lease of ${execution.runner} expired`;

@@ -13,7 +13,7 @@ import { expireJob } from "./jobs.ts";
 import { requestDetailsHint } from "./messages.ts";
 import { tallyVotes } from "./votes.ts";
 
-/** A request under way must satisfy the policy that it was asked under and the one in force now. */
+/** An open request must satisfy both the policy under which it was made and the one in force now. */
 export function underBothPolicies(request: Request, decision: Decision): Request {
   if (decision.kind !== "approvals") return request;
   const requirement =
@@ -27,7 +27,7 @@ export function underBothPolicies(request: Request, decision: Decision): Request
   };
 }
 
-/** What the card must say now; null where that is the same. After a downgrade another incident rule may take over. */
+/** Returns the card's new text, or null if it is unchanged. After a downgrade another incident rule may take over. */
 export function powersAfter({ powers, requirement }: Request, decision: Decision): IncidentPowers | null {
   if (powers?.isUsed !== true || decision.kind !== "approvals") return null;
   const now = decision.powers;

@@ -21,7 +21,7 @@ export function recoverJob(request: Request, fence: number, dueAt: number): Effe
   return { kind: "schedule", job: "recover", id: `recover:${request.id}:${request.version}:${fence}`, dueAt };
 }
 
-/** What needs no approval must start within this, and lives no longer than that. */
+/** A request that needs no approval must start within this time, and expires after it. */
 export const freeStartWithinMs = 15 * minuteMs;
 export const freeExpiresInMs = 2 * hourMs;
 

@@ -63,7 +63,7 @@ export function replanned(request: Request, event: Of<"replanned">, { now }: Lif
     );
   const [old, asked] = [request.requirement, event.requirement];
   const requirement = old === null ? asked : asked === null ? old : meetingEach(old, asked);
-  // What has changed the objects of a restored request may be its own lost execution.
+  // The objects of a restored request may have been changed by its own lost execution.
   if (requirement === null || (request.restoredAt !== undefined && !event.narrowed))
     return changedUnseen(request, event, now);
   const voided = activeVotes(request);

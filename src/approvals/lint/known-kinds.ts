@@ -20,7 +20,7 @@ const kinds: Readonly<Record<string, readonly string[]>> = Object.assign(Object.
     "secret",
     "service",
     "serviceaccount",
-    // Not a Kubernetes kind: what a role in another system grants.
+    // This is not a Kubernetes kind. It names what a role in another system grants.
     "membership",
   ],
   apps: ["controllerrevision", "daemonset", "deployment", "replicaset", "statefulset"],

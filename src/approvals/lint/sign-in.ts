@@ -1,4 +1,5 @@
-// Warns of settings that need a sign-in where none is configured. Such files have always loaded, so these are no errors.
+// Warns about settings that need a sign-in if none is configured.
+// Such files have always loaded, so these are not errors.
 
 import type { ClusterConfig, PolicyFacts, PolicyProblem } from "../../core/config/config.ts";
 import { requiresSignIn } from "../policy/match-who.ts";

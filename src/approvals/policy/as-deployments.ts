@@ -5,7 +5,7 @@ import type { Question } from "../../core/policy/policy.ts";
 
 const [rolloutKind, deploymentKind] = ["rollout.argoproj.io", "deployment.apps"];
 
-/** null if there is no Rollout in it, or the rule can't tell kinds apart, or it names Rollouts and so says what it means. */
+/** Returns null if it has no Rollout, if the rule does not distinguish kinds, or if the rule names Rollouts explicitly. */
 export function asDeployments(match: Match, question: Question): Question | null {
   const { args, places } = question;
   if (!places.some(({ kind }) => kind === rolloutKind)) return null;

@@ -50,7 +50,7 @@ export function checkBreakGlassPlan(rule: BreakGlass, plan: Plan, question: Ques
     ? checkEditViaHelm(rule, plan, question)
     : checkBreakGlassScope(rule, asTypedRollback(rule, plan, question), plan.title);
   const own = inScope ?? checkSideEffects(rule, question);
-  // Break-glass stands for the approvals of the undo too, so it must reach that as well.
+  // Break-glass also replaces the approvals of the undo, so it must cover the undo too.
   const { title = "", questions = [] } = plan.undoIfWorse ?? {};
   return questions.reduce((found, undo) => found ?? checkBreakGlassScope(rule, { ...question, ...undo }, title), own);
 }

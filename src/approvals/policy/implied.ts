@@ -30,7 +30,7 @@ export function impliedBy(policy: Verbs, question: Question): readonly Question[
   const { steps: _steps, intent: _intent, implied = [], ...shared } = question;
   const shown = question.verbKind === "read" ? shownBy(traitsOf(policy.verbs, question.verb), question) : [];
   const typed = question.typed ?? question.verb;
-  // The verbs that only runbooks have are no words of people.
+  // People can't type the verbs that only runbooks have.
   const isKnown = (one: Implied) => !one.isTypedWord || traitsOf(policy.verbs, verbNamed(one.verb)) !== undefined;
   return [...implied.filter(isKnown), ...typedWordQuestions([typedWordOf(question.verb)], question), ...shown].map(
     (one) => {
@@ -40,7 +40,7 @@ export function impliedBy(policy: Verbs, question: Question): readonly Question[
   );
 }
 
-/** What restricts a typed word holds for the command that it is decided as. `typedArgs`: those that the word took. */
+/** Rules that restrict a typed word also apply to the command that it is decided as. `typedArgs` are the word's own arguments. */
 export function typedWordQuestions(
   words: readonly (string | undefined)[],
   { verb, args, places }: Implied,

@@ -20,13 +20,13 @@ export function agentConditions(match: Match, { who }: Question): readonly Condi
   return [makeCondition("agent", who.agent ?? "none", wanted, yesOrNo(isOfAgent(match, who.agent)))];
 }
 
-/** As if the agent's person asked it themselves. */
+/** Returns the question as if the agent's person had asked it. */
 export function withoutAgent(question: Question): Question {
   const { agent: _, ...who } = question.who;
   return { ...question, who };
 }
 
-/** What restricts a person restricts their agent, so an agent's question is asked both ways. */
+/** Rules that restrict a person also restrict their agent, so an agent's question is asked both ways. */
 export function bothWays(question: Question): readonly Question[] {
   return question.who.agent === undefined ? [question] : [question, withoutAgent(question)];
 }

@@ -22,7 +22,7 @@ export interface Matched {
   readonly because: readonly Because[];
   /** How it would match if each Rollout were a Deployment. Absent where that makes no difference. */
   readonly ofDeployments?: Matched;
-  /** Those of `places` that match only for that reason. */
+  /** The `places` that match only for that reason. */
   readonly onlyAsDeployment?: ReadonlySet<number>;
 }
 

@@ -34,7 +34,7 @@ const byNameOnly: ReadonlySet<string> = new Set(["unlink"]);
 
 /** The rules that apply to a verb. A verb that takes something from others is allowed only by a rule that names it. */
 export function rulesFor({ rules }: Policy, verb: string): readonly Rule[] {
-  // Not even `verbs: "*"` allows a drill. The other rules have their say on the change that its fault makes.
+  // Not even `verbs: "*"` allows a drill. The other rules still apply to the change that its fault makes.
   if (verb === drillVerb)
     return rules.filter(
       ({ effect, match }) => effect.kind === "deny" || match.verbs.some((one) => one.startsWith("drill")),
@@ -183,7 +183,7 @@ function decideByRules(policy: Policy, question: Question, origin?: Question): D
   return { kind: "approvals", rules: approvalRules, requirement, ...shared };
 }
 
-/** So a rule for `drain` can replace one about `delete`, and only by naming it. */
+/** This lets a rule for `drain` replace one about `delete`, but only by naming it. */
 function replacementsOf(policy: Policy, origin: Question, part: Question): readonly MatchedRule[] {
   const { verb, args, typed = verb } = origin;
   // Under the same verb the part has arguments of its own, and what the typed ones relax must not reach it.

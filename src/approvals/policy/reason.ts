@@ -21,7 +21,7 @@ export function compilePattern(pattern: string): Compiled {
   }
 }
 
-/** What the pattern finds first in the text; null for nothing, and for a pattern that cannot be read. */
+/** Returns the pattern's first match in the text, or null if there is none or the pattern is invalid. */
 export function findPattern(pattern: string, text: string): string | null {
   try {
     const matcher = RE2JS.compile(pattern).matcher(text.slice(0, maxReason));

@@ -105,7 +105,7 @@ function explicitFieldsOf(a: Requirement, b: Requirement): Pick<Requirement, "sa
   return a.said === undefined || b.said === undefined ? {} : { said: [...new Set([...a.said, ...b.said])].sort() };
 }
 
-/** Of different patterns each must be found in the reason. */
+/** If the patterns differ, the reason must match each of them. */
 function stricterReason(a: ReasonRule, b: ReasonRule): ReasonRule {
   if (a.kind === "optional") return b;
   if (b.kind === "optional") return a;

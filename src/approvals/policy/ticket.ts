@@ -12,7 +12,7 @@ export function checkTickets(requirement: Pick<Requirement, "tickets">, reason: 
   return refuse("reason-pattern", `This needs a ticket in its reason (${missing.pattern}).`, hint);
 }
 
-/** Those that a reason names, in the policy's order. */
+/** Returns the tickets that a reason names, in the policy's order. */
 export function ticketsIn(requirement: Pick<Requirement, "tickets">, reason: string | null): readonly Ticket[] {
   return (requirement.tickets ?? []).flatMap(({ pattern, link }) => {
     const id = findPattern(pattern, reason ?? "");

@@ -66,8 +66,8 @@ function votesOf({ groups }: Votes, count: number, distinctGroups: number): Vote
 }
 
 /**
- * Within one need, votes of the same groups add up, also with one that asks for different groups. Of several of those the largest
- * is counted, whatever the order they are written in, and the others stand for themselves.
+ * Within one need, votes of the same groups add up, also with one part that asks for different groups. If several parts
+ * ask for that, the largest is counted, whatever their order, and the others stay separate.
  */
 function partsOf(need: Need): Parts {
   const others: Need[] = [];
@@ -94,7 +94,7 @@ function distinctOf({ distinctGroups = 1 }: Votes): number {
   return distinctGroups;
 }
 
-/** Those that ask for different groups first, so that at most one of them is in a sum. */
+/** Parts that ask for different groups come first, so that a sum has at most one of them. */
 function bySize(a: Votes, b: Votes): number {
   return (
     Math.sign(distinctOf(b) - 1) - Math.sign(distinctOf(a) - 1) || b.count - a.count || distinctOf(b) - distinctOf(a)

@@ -68,7 +68,7 @@ function checkIsApproval(request: RequestWithRequirement, vote: Vote, standing: 
   return voteMeetsAssurance(requirement, vote) ? null : "voted without the fresh sign-in that the policy now needs";
 }
 
-/** Those whose approvals count now, with the groups by which they do. */
+/** Returns the voters whose approvals count now, each with the groups for which it counts. */
 export function approversOf(request: Request, eligibilities: Eligibilities): readonly Voter[] {
   const { requirement } = request;
   if (requirement === null) return [];

@@ -7,7 +7,7 @@ import { formatApproverHours } from "./hours.ts";
 import { groupsOf } from "./quorum.ts";
 import { type VoteMode, voteModesOf } from "./vote-conditions.ts";
 
-/** What an approval takes besides the group, for cards and forms; empty when it takes nothing more. */
+/** Describes what an approval needs in addition to the group, for cards and forms. Empty if it needs nothing more. */
 export function formatApprovalDemands(requirement: Requirement): readonly string[] {
   const ways = voteModesOf(requirement);
   const words = ways.flatMap(({ asked }) =>

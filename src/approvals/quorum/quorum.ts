@@ -20,7 +20,7 @@ export interface Missing {
 
 export interface Solved {
   readonly met: boolean;
-  /** What the closest alternative lacks; empty when met. */
+  /** The votes that the closest alternative lacks. Empty if the need is met. */
   readonly missing: readonly Missing[];
 }
 
@@ -92,8 +92,8 @@ export function stagesMet(stages: readonly Need[], voters: readonly Voter[]): nu
 }
 
 /**
- * What may be voted on now: of stages the first one that is not met and those before it, since one more vote there may free
- * somebody for a later one. All of it once every stage is met.
+ * Returns the part that is open for votes: the first unmet stage and those before it, because one more vote there may
+ * free somebody for a later stage. Once every stage is met, all of it is open.
  */
 export function openPart(need: Need, voters: readonly Voter[]): Need {
   if (need.kind === "votes") return need;

@@ -89,7 +89,7 @@ function patched(patch: string): JsonObject {
 function containersIn(value: JsonObject): readonly Json[] {
   const listed = lists.flatMap((field) => listAt(value, field)).filter(isContainer);
   const all = [...single.map((field) => value[field] ?? null).filter(isJsonObject), ...listed];
-  // An operator's settings beside an image, such as those of a collector, become its container.
+  // An operator's settings next to an image, such as those of a collector, become its container.
   return isContainer(value) ? [...all, picked(value, ["image", ...ofContainers])] : all;
 }
 

@@ -5,10 +5,10 @@ import type { PreviewedChange } from "../../core/records/object-change.ts";
 import { sameJson } from "./fact.ts";
 
 export interface PodSpec {
-  /** Where it stands, e.g. `spec.template.spec`. */
+  /** Its path in the object, such as `spec.template.spec`. */
   readonly path: readonly (string | number)[];
   readonly spec: JsonObject;
-  /** Of the template or the pod: older security settings are annotations. */
+  /** The annotations of the template or the pod. Older security settings are annotations. */
   readonly annotations: JsonObject;
 }
 

@@ -26,7 +26,7 @@ const safeSysctls = new Set([
   "net.ipv4.tcp_wmem",
 ]);
 
-/** What keeps the pod from the baseline level, one phrase each; empty when baseline admits it. */
+/** Lists the pod's violations of the baseline level, one phrase each. */
 export function baselineViolations(pod: PodSpec): readonly string[] {
   const { spec } = pod;
   return [

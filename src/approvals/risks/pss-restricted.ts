@@ -8,7 +8,7 @@ const volumeTypes = new Set(
 );
 const seccompTypes = new Set(["RuntimeDefault", "Localhost"]);
 
-/** What keeps the pod from the restricted level, one phrase each; baseline's own checks are not repeated. */
+/** Lists the pod's violations of the restricted level, one phrase each, without those of the baseline level. */
 export function restrictedViolations(pod: PodSpec): readonly string[] {
   const { spec } = pod;
   const context = mapAt(spec, "securityContext");

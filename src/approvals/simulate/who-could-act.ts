@@ -56,7 +56,7 @@ function votesAsked({ effect }: Rule): number {
   return effect.kind === "approvals" ? votesIn(effect.requirement.need).reduce((sum, { count }) => sum + count, 0) : 0;
 }
 
-/** One person for each set of groups: the others would fare the same. */
+/** Returns one person for each set of groups, because the others would get the same decision. */
 export function requestersOf(match: Match, people: readonly PolicyRequester[]): readonly PolicyRequester[] {
   const { groups, subjects = [] } = match;
   return distinct(
@@ -75,7 +75,7 @@ function distinct(people: readonly PolicyRequester[], named: readonly string[] =
   return [...new Map(people.map((who) => [key(who), who])).values()];
 }
 
-/** What would still be missing if everybody but the requester approved; null if nothing. */
+/** Returns the approvals that would still be missing if everybody but the requester approved, or null. */
 export function missingApprovals(
   requirement: Requirement,
   requester: PolicyRequester,

@@ -77,7 +77,7 @@ export function byPersonAlone(part: Part): AuditEvent {
   return byBot({ actor: ada, channel: "C024BE91L", ...part });
 }
 
-/** Of a command that was typed in a private incident, or about one. */
+/** Set for a command that was typed in a private incident, or is about one. */
 export const privacy = {
   incident: text("The private incident that it concerns."),
   isPrivate: yesOrNo("Only the incident's members are shown this in Slack."),

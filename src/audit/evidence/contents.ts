@@ -51,7 +51,7 @@ export function derivedFiles({ records, pruned }: LogExcerpt, terms: BundleTerms
   ]);
 }
 
-/** As `sha256sum` writes it. */
+/** Formats the sums as `sha256sum` does. */
 export const fileSums = (files: BundleFiles): string[] =>
   [...files].map(([name, data]) => `${hash("sha256", data)}  ${name}`);
 

@@ -68,7 +68,7 @@ async function survey(wanted: BundleWanted, size: number) {
   };
   async function* noting(): AsyncGenerator<string> {
     for await (const line of wanted.lines()) {
-      // The verifier sees it first, and stops at a line that is no record.
+      // The verifier sees it first, and stops at a line that is not a record.
       yield line;
       if (prunedSeq(line) === null) note(JSON.parse(line) as AuditRecord);
     }

@@ -7,7 +7,7 @@ export type BundleFiles = ReadonlyMap<string, Buffer>;
 /** The maximum unpacked size. The library stops at a file that is larger than it declares. */
 const maxBytes = 2 ** 30;
 
-/** What macOS adds when it packs a folder. */
+/** Matches the files that macOS adds when it packs a folder. */
 const ofFinder = /^__MACOSX\/(.*\/)?\._[^/]*$|(^|\/)\.DS_Store$/;
 
 export async function zipOf(files: BundleFiles): Promise<Buffer> {

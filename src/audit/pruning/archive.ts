@@ -7,7 +7,7 @@ import { writeFileAtomic } from "../write-atomic.ts";
 
 interface Archived {
   readonly file: string;
-  /** Of the file's bytes: `sha256:` and hex. */
+  /** `sha256:` and the hex digest of the file's bytes. */
   readonly sha256: string;
 }
 

@@ -43,7 +43,7 @@ export class Coverage {
     return countOf(this.#missing);
   }
 
-  /** Those that cover something that is missing. */
+  /** Returns the prunings that cover something that is missing. */
   get prunings(): readonly Pruning[] {
     return this.#lawful.filter(({ spans }) => countOf(without(spans, this.#missing)) < countOf(spans));
   }

@@ -1,7 +1,7 @@
 // Ranges of audit record numbers (first and last), which a pruning uses to name its records.
 export type Span = readonly [first: number, last: number];
 
-/** Of numbers in ascending order. */
+/** The numbers must be in ascending order. */
 export function spansOf(numbers: Iterable<number>): readonly Span[] {
   const spans: [number, number][] = [];
   for (const number of numbers) {

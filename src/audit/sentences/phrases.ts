@@ -56,7 +56,7 @@ export class Names {
     return actor.agent === undefined ? this.of(actor.userId) : bold(actor.name + formatAgentSuffix(actor));
   }
 
-  /** Of a list of user ids among the details. */
+  /** Renders a list of user ids from the details. */
   all(ids: Json | undefined): Text {
     const known = Array.isArray(ids) ? (ids as readonly Json[]).filter((id) => typeof id === "string") : [];
     return listed(known.map((id) => this.of(id)));

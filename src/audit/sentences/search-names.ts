@@ -72,7 +72,7 @@ export function namesIn(records: readonly AuditRecord[]): ReadonlySet<string> {
   return found;
 }
 
-/** Whether a name among them is this word; a star stands for any text. */
+/** Whether one of the names matches this word. A star matches any text. */
 export function isAbout(names: ReadonlySet<string>, word: string): boolean {
   const wanted = word.toLowerCase();
   const spellings = [wanted, inFull(wanted)];
@@ -99,7 +99,7 @@ function askedAt(place: Json): readonly string[] {
   return [cluster ?? "", namespace ?? "", `${namespace}/`, name ?? ""];
 }
 
-/** Of `production:shop/deployments.apps/checkout`: all of it, and every part that people type. */
+/** For `production:shop/deployments.apps/checkout`, returns the whole name and every part that people type. */
 function placeNames(full: string): readonly string[] {
   const colon = full.indexOf(":");
   const cluster = colon > 0 ? full.slice(0, colon) : "";

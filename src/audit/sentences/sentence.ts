@@ -32,7 +32,7 @@ const templates: Readonly<Record<AuditCode, SentenceTemplate>> = {
   ...accessReviewSentences,
 };
 
-/** Without its full stop, so that it can stand within another. */
+/** Returns the sentence without its full stop, so that it can be part of another. */
 export function clauseOf(record: AuditRecord, names: Names): Text {
   // An exported log may come from a newer version.
   if (!Object.hasOwn(templates, record.code)) return [record.code];

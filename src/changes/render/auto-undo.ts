@@ -1,4 +1,4 @@
-// Renders the undo that is approved with a change: what it does, when it runs, and what became of it.
+// Renders the undo that is approved with a change: what it does, when it runs, and its outcome.
 
 import { bold, code, type Piece, time } from "../../core/messages/message.ts";
 import { expiredUnused, type PlannedUndo } from "../../core/records/auto-undo.ts";
@@ -8,7 +8,7 @@ import { counted } from "../../core/text/plural.ts";
 import { formatDuration } from "../../core/time/duration.ts";
 import { sentence } from "../../core/verbs/command-text.ts";
 
-/** The approvals cover it, so it stands open wherever people decide. */
+/** The approvals cover the undo, so it is never folded where people decide. */
 export function plannedUndoParts({ undoIfWorse: undo, risks }: Plan): readonly Piece[] {
   if (undo === undefined) return [];
   const condition = `The bot does this by itself, once, if the rollout fails, pods crash or errors rise, until ${formatDuration(undo.windowMs)} after the rollout.`;
@@ -56,6 +56,6 @@ export function autoUndoParts(request: Request): readonly Piece[] {
   ];
 }
 
-/** Whether the undo can still be called off. */
+/** Whether the undo can still be cancelled. */
 export const mayStillUndo = ({ autoUndo }: Request): boolean =>
   autoUndo?.state === "armed" || autoUndo?.state === "held";

@@ -41,7 +41,7 @@ export interface Taking {
   /** Applies the file where no bot runs. */
   readonly apply: (opened: OpenedAuditLog, base: AuditLogContext) => Promise<void>;
   readonly accepted: string;
-  /** Said where a bot runs, and has not applied the file yet. */
+  /** The message for when a bot is running, but has not applied the file yet. */
   readonly later: string;
 }
 

@@ -12,7 +12,7 @@ import type { AcceptContext } from "./take.ts";
 
 interface Waiting {
   readonly says: string;
-  /** What follows `countersign accept`; null if nobody can accept it now. */
+  /** The arguments of `countersign accept`, or null if nobody can accept it now. */
   readonly words: string | null;
 }
 

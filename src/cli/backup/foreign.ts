@@ -49,7 +49,7 @@ async function identityOfStore({ config, database }: Installation): Promise<Iden
   try {
     return identityOf(storedFirstLine(config.dataDirectory), storedSetting(config.dataDirectory, "signing-key-id"));
   } catch (error) {
-    // A damaged file says nothing about its owner. Checkpoints and keys still do.
+    // A damaged file does not identify its owner, but checkpoints and keys still do.
     if ((error as NodeJS.ErrnoException).code === "ERR_SQLITE_ERROR") return identityOf(null, null);
     throw error;
   }

@@ -10,7 +10,7 @@ import type { Checked } from "./check.ts";
 export const keysSecretName = "countersign-keys";
 export const savedKeyFiles: readonly string[] = [...keyNames, "audit.vkey"];
 
-/** As the chart's `keys.secret` mounts it. The image has no tar, so kubectl cp can't fetch the files. */
+/** Formats the keys as the chart's `keys.secret` mounts them. The image has no tar, so kubectl cp can't fetch the files. */
 export function keysAsSecret(directory: string): string {
   const missing = missingKeys(directory, keyNames);
   if (missing.length > 0) throw new Error(lostText({ directory }, missing));
@@ -26,7 +26,7 @@ export function keysAsSecret(directory: string): string {
 
 export interface KeyProblems {
   readonly missing: readonly KeyName[];
-  /** Not the ones that the backup was written with. The store has no fingerprint of secret-tags.key. */
+  /** The keys that differ from those that the backup was written with. The store has no fingerprint of secret-tags.key. */
   readonly different: readonly KeyName[];
 }
 

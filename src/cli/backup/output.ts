@@ -62,8 +62,8 @@ export async function toDirectory(directory: string, take: Take): Promise<Writte
 const endingOf = ({ logId }: Checked): string => `-${logId.slice(0, 8)}.backup`;
 
 /**
- * Deletes the oldest backups of the same log, and returns them. A bot that began anew on a lost volume has another
- * log, so it never pushes out the backups that are needed then.
+ * Deletes the oldest backups of the same log, and returns them. A bot that started over on a lost volume has another
+ * log, so it never deletes the backups that are needed then.
  */
 export async function keepNewest({ checked, file }: Written, keep: number): Promise<readonly string[]> {
   const directory = dirname(file);

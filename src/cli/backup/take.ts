@@ -43,7 +43,7 @@ export async function takeBackup(of: Installation, write: WriteBytes): Promise<C
   const key = await publicKeyIn(config.dataDirectory);
   await askForCheckpoint(config.dataDirectory);
   const checkpoints = directoryCheckpointStore(config.audit.checkpoints);
-  // The snapshot must hold all that was signed before it. What is signed after it may cover more than it holds.
+  // The snapshot must hold everything that was signed before it. A later signature may cover more than it holds.
   const before = await checkpoints.latest();
   const work = async (snapshot: Snapshot): Promise<Checked> => {
     const { size: entries, hash: head } = snapshot.head;
@@ -76,7 +76,7 @@ async function publicKeyIn(directory: string): Promise<string> {
   return vkeyOf(verifier);
 }
 
-/** So that a signature covers the newest entries too. A bot that does not answer is no reason to go without a backup. */
+/** Asks for a checkpoint, so that a signature covers the newest entries too. The backup continues if the bot does not answer. */
 async function askForCheckpoint(directory: string): Promise<void> {
   await findBot(directory)
     .then((bot) => bot?.proving())

@@ -1,4 +1,4 @@
-// Reports what a renamed or removed cluster keeps and loses, also where no card has said it.
+// Reports what a renamed or removed cluster keeps and loses, even if no card has shown it.
 import { identitiesIn } from "../../core/records/cluster-identity.ts";
 import { formatFrozenScope, type StoredFreeze } from "../../core/records/freezes.ts";
 import { type KnownCluster, selectsNoCluster } from "../../core/records/known-clusters.ts";

@@ -1,4 +1,4 @@
-// Checks whether the `helm` program is installed. It is optional, so its absence is no warning.
+// Checks whether the `helm` program is installed. It is optional, so its absence is not a warning.
 
 import { findHelm } from "../../integrations/kubernetes/helm/program.ts";
 import { type Check, ok } from "./finding.ts";

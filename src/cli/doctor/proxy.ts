@@ -18,7 +18,7 @@ export function checkProxy(): readonly Finding[] {
   }
 }
 
-/** What to do about a server that could not be reached; null if it is called directly. */
+/** Returns advice for a server that could not be reached, or null if it is called without a proxy. */
 export function proxyHint(address: string, mayBePrivate: boolean): string | null {
   // Its port or path may be a variable's name.
   const url = URL.parse(address.replaceAll(/\$\{\w+\}/g, "1"));

@@ -41,7 +41,7 @@ async function inDatabase(database: NonNullable<CheckContext["database"]>): Prom
   return [schemaFinding(seen, seen.kind === "there" ? fits(seen) : "yes")];
 }
 
-/** Pure. */
+/** A pure function. */
 export function schemaFinding(seen: QueueSchemaInfo, fit: "yes" | "older" | "newer"): Finding {
   if (seen.kind === "none")
     return seen.mayMake
@@ -70,7 +70,7 @@ export function schemaFinding(seen: QueueSchemaInfo, fit: "yes" | "older" | "new
   );
 }
 
-/** Pure. */
+/** A pure function. */
 export function queueFindings(redis: RedisInfo, { where }: Pick<RedisAddress, "where">): readonly Finding[] {
   const { version, isNewEnough, evictionPolicy, usedBytes, maxBytes } = redis;
   const findings: Finding[] = [];

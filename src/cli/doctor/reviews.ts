@@ -7,11 +7,11 @@ import { shellWord } from "../output.ts";
 
 export interface Reviews {
   allowed(accesses: readonly Access[]): Promise<readonly Access[]>;
-  /** Also those about which the cluster does not answer. */
+  /** Includes the accesses for which the cluster gives no answer. */
   denied(accesses: readonly Access[]): Promise<readonly Access[]>;
 }
 
-/** API servers turn away a client that sends hundreds of requests at once. */
+/** API servers reject a client that sends hundreds of requests at once. */
 const atOnce = 8;
 
 /** Asks about each right once. */

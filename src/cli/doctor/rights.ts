@@ -44,7 +44,7 @@ const excessive = accessesOf(
   null,
 );
 
-/** Asked for without a name: allowed means allowed for every name there is. */
+/** These are checked without a name, so an allowed answer covers every name. */
 const impersonated = accessesOf([rule("", ["users", "groups", "serviceaccounts"], ["impersonate"])], null);
 
 const named = (accesses: readonly Access[]): readonly string[] => [...new Set(accesses.map(formatAccess))];
@@ -129,7 +129,7 @@ async function ownRights(config: Config, settings: ClusterConfig, cluster: Inspe
   ];
 }
 
-/** What no plan can do without. Roles that were written by hand have no more than this. */
+/** The rights that every plan needs. Hand-written roles have no more than these. */
 function isBasic({ verb, resource }: Access): boolean {
   const isWorkload = ["deployments", "statefulsets", "daemonsets", "pods"].includes(resource);
   return verb === "list" || (verb === "get" && isWorkload);

@@ -31,7 +31,7 @@ const works = ({ called }: OpenedInstance, found: string): Finding =>
   ok(called, `It answers and takes the credential. ${found}`);
 const distinct = (values: readonly string[]): readonly string[] => [...new Set(values)].filter((one) => one !== "");
 
-/** The setting that chooses among a server's data. A wrong one is no error to the server: it has no data of it. */
+/** Checks the setting that selects a server's data. The server accepts a wrong value, and just has no data for it. */
 function checkWhere({ system }: OpenedInstance): string {
   if (system === "elasticsearch") return "Check index and timeField";
   return system === "jaeger" || system === "zipkin" ? "Check url" : "Check tenant and url";
@@ -83,7 +83,7 @@ async function checkLogs(opened: OpenedInstance, logs: Logs, range: Range): Prom
   return checkLabelValues(opened, values) ?? works(opened, `Its newest lines are of ${namespaces}.`);
 }
 
-/** Some services run outside Kubernetes, so several are looked at. */
+/** Some services run outside Kubernetes, so several are sampled. */
 const sampledServices = 5;
 
 async function checkTraces(opened: OpenedInstance, traces: Traces, range: Range): Promise<Finding> {
@@ -175,7 +175,7 @@ async function checkAlerts(opened: OpenedInstance, alertmanager: Alertmanager): 
       `None of its alerts has the label ${label}, so their cluster is unknown.`,
       "Correct clusterLabel, or add the label to Prometheus's external_labels.",
     );
-  // A cluster without alerts is no fault, so only values that name no cluster are.
+  // A cluster without alerts is fine, so only values that name no cluster are reported.
   const unknown = values.filter((value) => !Object.hasOwn(scope.aliases, value) && !scope.known.includes(value));
   if (unknown.length > 0 && unknown.length === values.length)
     return warn(

@@ -96,7 +96,7 @@ async function checkInstance(
   }
 }
 
-/** The proxy matters only where no answer came. */
+/** The proxy matters only if the server did not answer. */
 function fixOf({ message, hint }: Refusal, { url, auth, privateAddresses }: Configured<unknown>): string {
   if (/is not understood|has no \/api|address has no API|with a redirect|no handler found/.test(message))
     return "Check url. It must have the path under which the server's API lies, if any, and no part of the API's own paths.";

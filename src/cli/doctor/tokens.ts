@@ -6,7 +6,7 @@ import { type Finding, fail, ok, warn } from "./finding.ts";
 
 export interface TokensSeen {
   readonly auth: SlackProbeResult | null;
-  /** Of `apps.connections.open`; null when no app token is set. */
+  /** The result of `apps.connections.open`. null if no app token is set. */
   readonly socket: SlackProbeResult | null;
   readonly hasSigningSecret: boolean;
 }

@@ -111,12 +111,12 @@ export interface Admin {
   readonly survey: Survey;
 }
 
-/** What this run found out about a configured cluster. Null stands for unknown. */
+/** What this run found out about a configured cluster. Null means unknown. */
 export interface KnownCluster {
   readonly fingerprint: Fingerprint | null;
   readonly route: string | null;
   readonly admin: Admin | null;
-  /** Those that lead to it. */
+  /** The contexts that lead to the cluster. */
   readonly contexts: readonly string[];
 }
 

@@ -13,7 +13,7 @@ const harmless = /(^|_)(REGION|PROFILE|URL|PROXY|HOST|SERVER|CLUSTER|PATH|HOME|D
 export const isHarmlessName = (name: string): boolean => harmless.test(name);
 
 export interface BotPlugin extends ContextPlugin {
-  /** Those that it needs from the environment. */
+  /** The environment variables that the plugin needs. */
   readonly variables: readonly string[];
 }
 

@@ -60,15 +60,15 @@ export async function chooseImage(questions: Questions, draft: Draft, build: Bui
   draft.buildsImage = true;
 }
 
-/** As Helm's argument. */
+/** Returns the chart as an argument for Helm. */
 export function chartOf({ release, version }: Build): string {
   return release === null ? pathTo("deploy/helm/countersign") : `${shellWord(release.chart)} --version ${version}`;
 }
 
-/** Those that a release has an image for. */
+/** The platforms for which a release has an image. */
 const usualPlatforms = ["linux/amd64", "linux/arm64"];
 
-/** Of the nodes that the pod may run on. Empty if none was seen. */
+/** Returns the platforms of the nodes that the pod may run on. Empty if no node was seen. */
 function platformsOf(draft: Draft): readonly string[] {
   const selector = Object.entries({ ...mapAt(draft.values?.json, "nodeSelector"), "kubernetes.io/os": "linux" });
   const nodes = (homeSurveyOf(draft)?.nodeLabels ?? []).filter((labels) =>

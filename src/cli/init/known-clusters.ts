@@ -9,7 +9,7 @@ import { otherBotIn } from "./other-bots.ts";
 import { podKubeconfigName } from "./pod-access.ts";
 import type { Run } from "./run.ts";
 
-/** Each may start a login, and one gateway can stand for hundreds of clusters. */
+/** Each candidate may start a login, and one gateway can serve hundreds of clusters. */
 const maxCandidates = 8;
 
 /** Asks the contexts with the cluster's address, the likeliest first. Null unless an admin's proves to lead there. */

@@ -1,4 +1,4 @@
-// Keeps a further bot of a cluster away from the first one's namespace and from the names of its roles.
+// Keeps an additional bot in a cluster from using the first bot's namespace and role names.
 import { type Json, listAt, textAt } from "../../core/json/json.ts";
 import { botNamespaceOf, checkInstallation, objectNameOf, watchesUserOf } from "../../core/kube/installation.ts";
 import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";

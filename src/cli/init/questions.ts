@@ -127,7 +127,7 @@ export class Questions {
     else this.print(`Warning: ${text}`);
   }
 
-  /** Without a frame, for what people copy. */
+  /** Prints without a frame, for text that people copy. */
   print(text: string): void {
     process.stdout.write(`${visibleLines(text)}\n`);
   }

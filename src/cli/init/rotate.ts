@@ -38,7 +38,7 @@ export async function takeRotatedSecrets({ questions, draft }: Run, env: NodeJS.
   }
 }
 
-/** Whoever runs two bots may still have the other one's tokens in the shell. */
+/** A person who runs two bots may still have the other bot's tokens in the shell. */
 async function refuseOtherApp(before: string, env: NodeJS.ProcessEnv): Promise<void> {
   const [old, fresh] = await Promise.all(
     [before, env.SLACK_BOT_TOKEN ?? ""].map((token) =>

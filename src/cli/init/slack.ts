@@ -172,7 +172,7 @@ export interface PickedPeople {
   readonly ids: readonly string[];
   /** How a group of the configuration names them. */
   readonly source: { readonly [key: string]: Json };
-  /** Their names, for a comment beside the ids. */
+  /** Their names, for a comment next to the ids. */
   readonly comment: string;
 }
 

@@ -5,7 +5,7 @@ import type { Survey } from "../../integrations/kubernetes/survey/survey.ts";
 export interface Tool {
   readonly name: "prometheus" | "alertmanager" | "loki" | "argo-cd" | "flux" | "rollouts" | "helm";
   readonly title: string;
-  /** What people get, and which rights the bot needs for it. */
+  /** Describes what people get, and which rights the bot needs for it. */
   readonly hint: string;
   /** The changes in the cluster that it adds to the policy. */
   readonly verbs: readonly string[];

@@ -58,7 +58,7 @@ export function loadCases(text: string | Uint8Array, fileName: string): CasesFil
 }
 
 interface ReadCase {
-  /** As far as it can be read. */
+  /** The parts that could be read. */
   readonly made: PolicyCase;
   readonly problems: readonly Problem[];
   readonly warnings: readonly Problem[];

@@ -31,7 +31,7 @@ export interface GivenContext extends PlaceContext {
 const standardNow = Date.parse("2026-11-18T12:00:00Z");
 
 export interface ReadGiven {
-  /** As far as it can be read. */
+  /** The parts that could be read. */
   readonly given: SimulatedRequest;
   readonly problems: readonly Problem[];
   readonly warnings: readonly Problem[];
@@ -96,7 +96,7 @@ function commandIn(given: Given, path: Path, { verbs, readCommand }: GivenContex
       ? { path: [...path, "command"], says: read.says, came: command }
       : { ...read, args: { ...read.args, ...args } };
   }
-  // As can-i takes it: set-image.
+  // Spell it as can-i takes it: set-image.
   const found = verbs.find((one) => one === verb || one.replaceAll(" ", "-") === verb);
   if (found === undefined) return unknownNameProblem([...path, "verb"], "verb", verb ?? "", verbs);
   return { ...emptyCommand, verb: found, args };

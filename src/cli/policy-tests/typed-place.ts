@@ -41,7 +41,7 @@ export function readTypedPlace(text: string, { spec, flags, channel }: Typed, co
   const isWord = parts.kind === null && parts.namespace === null;
   if (isWord && (spec.scope === "place" || (spec.scope !== "object" && namespace === null)))
     return at(`${parts.name}/`);
-  // What takes a namespace or any object, as `diagnose` does, is mostly asked about a workload.
+  // A verb that takes a namespace or any object, like `diagnose`, is mostly asked about a workload.
   const usualKind = kinds[0] ?? (spec.scope === "object" ? undefined : "deployment.apps");
   const written = parts.kind?.toLowerCase();
   const kind = written === undefined ? usualKind : (ownKind(written) ?? spelledKind(written));

@@ -58,7 +58,7 @@ function labelled(object: JsonObject, installation: Installation): JsonObject {
   return { ...object, metadata: { ...mapAt(object, "metadata"), labels } };
 }
 
-/** What every output for this configuration gives, whatever its flags. `doctor` asks the cluster about it. */
+/** Returns the rights that every output for this configuration gives, whatever its flags. `doctor` checks them in the cluster. */
 export function narrowestRights(config: Config, cluster: ClusterConfig): Rights {
   return rightsOf(config, cluster, { bot: { kind: "User", name: "" }, constrained: false, namespaces: [], groups: [] });
 }

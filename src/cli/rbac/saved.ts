@@ -14,7 +14,7 @@ const flags = ["constrained", "clusterScoped", "standing", "watchSecrets", "watc
 
 export interface SavedRbac {
   readonly options: Partial<RbacOptions>;
-  /** What `init` knows of the cluster. null: it did not write this file. */
+  /** What `init` knows about the cluster. null if `init` did not write this file. */
   readonly setup: JsonObject | null;
 }
 
@@ -56,7 +56,7 @@ function botOf(saved: Json): BotAccount {
   return namespace === "" ? { kind: "User", name } : { kind: "ServiceAccount", namespace, name };
 }
 
-/** The bot and the form of impersonation stand in `init`'s line, if there is one. */
+/** The bot and the form of impersonation are stored in `init`'s line, if there is one. */
 export function formatSavedRbac(options: RbacOptions, setup: object | null): string {
   const { bot, constrained } = options;
   const given = Object.entries(options).filter(

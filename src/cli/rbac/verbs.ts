@@ -59,7 +59,7 @@ function isNamed({ name }: AnyAction, rules: readonly PolicyRule[]): boolean {
   return rules.some(({ match }) => match.verbs.some((one) => !one.startsWith("*") && matchesWildcard(one, name)));
 }
 
-/** What a release can hold while the admin lists no kinds. */
+/** The kinds that a release can hold while the admin lists none. */
 const chartKinds: readonly ListedKind[] = [
   ...["configmaps", "services"].map((resource) => ({ group: "", resource })),
   ...["daemonsets", "deployments", "statefulsets"].map((resource) => ({ group: "apps", resource })),
@@ -94,7 +94,7 @@ function readRule(text: string): ReadRule {
   };
 }
 
-/** What the topics of watches read. It includes no Secrets. */
+/** The resources that the topics of watches read. They include no Secrets. */
 export const watchReads = (): readonly ReadRule[] => [...new Set([...alwaysRead, ...readByWatches])].map(readRule);
 
 export const basicReads: readonly ReadRule[] = alwaysRead.map(readRule);

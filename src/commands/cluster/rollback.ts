@@ -181,7 +181,7 @@ function revisionAskedFor({ call: { body } }: ObjectChange, revisions: readonly 
   );
 }
 
-/** One that still has ready pods, or else the last against which nothing is known. */
+/** Returns a revision that still has ready pods, or else the last one without a known problem. */
 function lastHealthy(
   revisions: readonly Revision[],
   wanted: Revision,

@@ -124,7 +124,7 @@ export const scale = defineChange({
   },
 });
 
-/** From zero, a scale starts a template that no pod runs. The Scale does not show it. */
+/** Scaling up from zero starts a template that no pod runs yet. The Scale object does not show it. */
 function templateOf({ object }: Workload): Bound {
   const template = mapAt(object, "spec", "template");
   return {

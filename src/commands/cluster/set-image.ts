@@ -120,7 +120,7 @@ interface WorkloadContainers {
   readonly name: string;
 }
 
-/** kubectl: pkg/cmd/set/set_image.go; `*` covers init containers too, and stands alone. */
+/** As in kubectl (pkg/cmd/set/set_image.go), `*` also covers init containers, and can't be combined with names. */
 function imagesOf(text: string, { containers, name: workload }: WorkloadContainers): readonly Container[] | Refusal {
   const wanted = new Map<string, Container>();
   const pairs = text.split(" ").filter((pair) => pair !== "");

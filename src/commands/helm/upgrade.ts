@@ -57,7 +57,7 @@ export const helmUpgrade = defineChange({
     const upgrade = { ...values, settings: all, args: Object.fromEntries(typed), repositories, approved };
     const planned = await planUpgrade(found, upgrade);
     if (isRefusal(planned) || all.length === 0 || releaseIn(planned.changes)?.objects.length !== 0) return planned;
-    // Helm accepts any key, so a misspelled one changes nothing and says nothing.
+    // Helm accepts any key, so a misspelled one silently changes nothing.
     const unused = "These values change no object of the release. Check how their keys are spelled.";
     return { ...planned, highlights: [...(planned.highlights ?? []), unused] };
   },

@@ -102,7 +102,7 @@ function sourceEnvironment(
   return refuse("not-promotable", `${fullName(ref)} is not in ${to}.`, hint);
 }
 
-/** What was approved is what runs, whatever the environment before has got since. */
+/** The approved images are the ones that run, even if the previous environment has changed since. */
 function asApproved(approved: readonly Change[], holder: Live, from: string): Chosen | Refusal {
   // Approved changes have been dry-run.
   const changes = allObjectChanges(approved as readonly PlannedChange[]);

@@ -41,7 +41,7 @@ export const resize = defineChange({
     if (isRefusal(rollout)) return rollout;
     const template = (rollout?.workload ?? workload.live).object;
     const server = enginesIn(systems).find((one) => runsOn(one, args.target));
-    // Today's load says nothing of a later night.
+    // Today's load does not predict the load at a later run.
     const load =
       server === undefined || commandContext.isAhead === true
         ? null

@@ -15,7 +15,7 @@ import type { AuthConfig } from "./auth.ts";
 import type { Prices } from "./prices.ts";
 
 export interface Config {
-  /** Tells this bot from others in its clusters. Absent: it has the plain names. */
+  /** Distinguishes this bot from others in its clusters. If absent, its objects have the default names. */
   readonly installation?: string;
   readonly clusters: readonly ClusterConfig[];
   readonly channels: {
@@ -84,7 +84,7 @@ export interface Config {
   readonly operations: OperationsConfig;
   /** The sign-in settings. null: nobody can sign in, and people are known only from Slack's directory. */
   readonly identity: IdentityConfig | null;
-  /** null: agents are not let in. */
+  /** null if agents have no access. */
   readonly agents: AgentsConfig | null;
   /** Names in the policy that match nothing, each with its line and a suggestion. Absent: none. */
   readonly warnings?: readonly string[];
@@ -162,14 +162,14 @@ export interface IdentityConfig {
     readonly claims: readonly string[];
     /** The one algorithm of its ID tokens (RFC 7518, section 3.1). */
     readonly signingAlgorithm: SigningAlgorithm;
-    /** Groups and claims are asked at the userinfo endpoint too. */
+    /** Whether groups and claims are also read from the userinfo endpoint. */
     readonly asksUserinfo: boolean;
   };
   /** Sign in with Slack: the same Slack app's client. */
   readonly slack: { readonly clientId: string; readonly clientSecretEnv: string };
   /** Groups that were read longer ago than this have expired. */
   readonly groupMaxAgeMs: number;
-  /** For this long after a sign-in, groups are renewed with a refresh token. Absent: no token is asked for or stored. */
+  /** For this long after a sign-in, groups are renewed with a refresh token. If absent, no token is requested or stored. */
   readonly renewGroupsForMs?: number;
   /** How long a sign-in that met a step-up counts as fresh. */
   readonly stepUpFreshForMs: number;
@@ -212,7 +212,7 @@ export interface ExecConfig {
 export interface ImpersonationConfig {
   readonly user: { readonly claim: string; readonly prefix: string };
   readonly groups: {
-    /** `idp`: the groups of the sign-in; else the claim whose value is the one group. */
+    /** `idp` uses the sign-in's groups. Any other value names the claim that holds the only group. */
     readonly from: string;
     readonly prefix: string;
     /** Glob patterns of the IdP's group names. Other groups are left out. null: all count. */
@@ -356,5 +356,5 @@ export interface PolicyProblem {
   readonly isWarning?: true;
 }
 
-/** Pure; the policy may be loaded when nothing but warnings is in the list. */
+/** A pure function. The policy may be loaded if the result holds only warnings. */
 export type PolicyCheck = (facts: PolicyFacts) => readonly PolicyProblem[];

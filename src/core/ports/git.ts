@@ -3,7 +3,7 @@
 import type { Delivery } from "../records/git.ts";
 import type { Refusal } from "../refusal.ts";
 
-/** Where the configuration says that one value of one workload is written. */
+/** The configured location of one value of one workload. */
 export interface ConfiguredPlace {
   /** `CLUSTER:NAMESPACE/NAME` */
   readonly workload: string;
@@ -23,7 +23,7 @@ export interface RepositorySettings {
   readonly branches: readonly string[];
   /** How long a pull request may wait for checks and reviews. */
   readonly mergeWithinMs: number;
-  /** Beginnings of the addresses from which a render may load Kustomize bases. */
+  /** URL prefixes from which a render may load Kustomize bases. */
   readonly allowedRemotes: readonly string[];
   readonly places: readonly ConfiguredPlace[];
 }
@@ -54,9 +54,9 @@ export interface NewCommit {
 
 export type HostAnswer<T> =
   | { readonly kind: "done"; readonly value: T }
-  /** Surely not done, because the branch, a file or the pull request's head is not as expected. */
+  /** Certainly not done, because the branch, a file or the pull request's head is not as expected. */
   | { readonly kind: "moved"; readonly says: string }
-  /** Surely not done, for another reason, such as a protected branch. */
+  /** Certainly not done, for another reason, such as a protected branch. */
   | { readonly kind: "refused"; readonly refusal: Refusal }
   /** It may or may not have happened. */
   | { readonly kind: "unknown"; readonly says: string };
@@ -70,7 +70,10 @@ export interface PullRequest {
   readonly base: string;
   /** The commit in `base`, once it is merged. */
   readonly mergedAs: string | null;
-  /** Of an open one. `checks` and `review` wait; `failed` checks and a `conflict` do not end by themselves. */
+  /**
+   * Why an open pull request can't be merged. `checks` and `review` may pass with time. `failed` checks and a
+   * `conflict` don't.
+   */
   readonly blockedBy: "checks" | "review" | "failed" | "conflict" | null;
   /** Names the checks or the rule. */
   readonly says: string;

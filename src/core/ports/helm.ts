@@ -31,7 +31,7 @@ export interface RevisionSummary {
 export interface ReleaseHook {
   readonly object: KubeObject;
   readonly events: readonly string[];
-  /** Of its last run: Running, Succeeded, Failed, Unknown or "". */
+  /** The phase of its last run: Running, Succeeded, Failed, Unknown or "". */
   readonly phase: string;
 }
 
@@ -44,7 +44,7 @@ export interface ReleaseContent extends RevisionSummary {
   readonly hooks: readonly ReleaseHook[];
   readonly values: JsonObject;
   readonly defaults: JsonObject;
-  /** Of the chart. */
+  /** The chart's version. */
   readonly version: string;
   /** Whether Helm writes its objects with server-side apply. */
   readonly isServerSide: boolean;
@@ -67,10 +67,10 @@ export interface RenderedRelease extends ReleaseContent {
 
 export interface WantedUpgrade {
   readonly assignments: readonly Assignment[];
-  /** Of the chart. Default: the running one. */
+  /** The chart's version. Defaults to the running one. */
   readonly version: string | undefined;
   readonly repositories: readonly ChartRepository[];
-  /** When a request is planned again. Another archive under this version is refused. */
+  /** Set when a request is planned again. A different archive with this version is refused. */
   readonly approved: PinnedChart | undefined;
   /** The result is only compared, and never run, so it is not rendered a second time. */
   readonly isTrial?: true;
@@ -90,7 +90,7 @@ export interface Helm {
   history(release: ReleaseName): Promise<readonly RevisionHead[] | Refusal>;
   summary(head: RevisionHead): Promise<RevisionSummary | Refusal>;
   content(head: RevisionHead): Promise<ReleaseContent | Refusal>;
-  /** Both hide the secrets of every revision that was read until now. */
+  /** Both functions hide the secrets of every revision that has been read so far. */
   show(object: KubeObject): KubeObject;
   showValues(values: JsonObject): Promise<JsonObject>;
   checkProgram(): Refusal | null;

@@ -23,9 +23,9 @@ import type { RunReads, RunWrites, ScheduleReads } from "./runbooks.ts";
 import type { Claim, Job, JobKind, JobReads, JobRetry } from "./stored-jobs.ts";
 
 /**
- * Transactions run one after another and are durable when `transact` resolves (synchronous=FULL): a kill at any moment
- * leaves all of one or nothing. If `work` throws, nothing of it stays and the error is passed on. Throws
- * `StoreUnavailable` when the disk is full, read-only, gone or hangs past the deadline; then nothing was promised.
+ * Transactions run one after another and are durable when `transact` resolves (synchronous=FULL). A kill leaves all of
+ * a transaction or none of it. If `work` throws, it is rolled back and the error is passed on. Throws
+ * `StoreUnavailable` if the disk is full, read-only, gone or hangs past the deadline. The write is then not guaranteed.
  */
 export interface Store {
   /** `reads` names a request that the work will read, so that one query can serve several waiting transactions. */
@@ -69,7 +69,7 @@ export interface Store {
 export interface Tx {
   readonly requests: RequestReads & {
     insert(request: Request): Promise<void>;
-    /** Compare-and-set on `revision`: stores `next` (whose revision is one more) and is true, or changes nothing and is false. */
+    /** Compare-and-set on `revision`. Stores `next`, whose revision is one higher, and returns true. Otherwise changes nothing and returns false. */
     replace(next: Request, expectedRevision: number): Promise<boolean>;
     /** Replaces the request with this remainder, and deletes its ended grant and finished reviews. Idempotent. */
     prune(left: PrunedRequest): Promise<void>;
@@ -95,7 +95,7 @@ export interface Tx {
     dropEdits(): Promise<void>;
   };
   readonly jobs: JobReads & {
-    /** The same id twice is one job; a later `dueAt` does not move an earlier one, and nothing changes its place in line. */
+    /** Idempotent by id. A later `dueAt` does not postpone the job, and its queue position never changes. */
     put(job: Job): Promise<void>;
     /**
      * Compare-and-set: claims those of the jobs that are due and not claimed by another runner. Ask `claimed` after the
@@ -131,7 +131,7 @@ export interface Tx {
   readonly grantTokens: GrantTokenReads & GrantTokenWrites;
   readonly reviews: ReviewReads & {
     insert(review: Review): Promise<void>;
-    /** Compare-and-set on `revision`: stores `next` (whose revision is one more) and is true, or changes nothing and is false. */
+    /** Compare-and-set on `revision`. Stores `next`, whose revision is one higher, and returns true. Otherwise changes nothing and returns false. */
     replace(next: Review, expectedRevision: number): Promise<boolean>;
   };
   readonly runs: Pick<RunReads, "get" | "list"> & RunWrites;
@@ -143,7 +143,7 @@ export interface Tx {
   readonly schedules: Pick<ScheduleReads, "get"> & { put(schedule: Schedule): Promise<void> };
   readonly links: LinkReads & {
     get(id: string): Promise<AccountLink | null>;
-    /** False, and nothing changed, when the account or the subject has a link that has not ended. */
+    /** Returns false and changes nothing if the account or the subject already has an active link. */
     insert(link: AccountLink): Promise<boolean>;
     /**
      * Compare-and-set on `revision`, as for requests. Account and subject of a link never change, and an ended one stays so.
@@ -153,7 +153,7 @@ export interface Tx {
   };
   readonly refreshTokens: RefreshTokens;
   readonly signIns: SignInReads & {
-    /** Erases what expired sign-ins held between two pages. */
+    /** Erases the data that expired sign-ins kept between two pages. */
     eraseExpired(): Promise<void>;
     removeAll(): Promise<void>;
     /** Also removes the sign-ins that ended at least an hour ago. */
@@ -163,12 +163,12 @@ export interface Tx {
   };
   readonly delegations: {
     insert(delegation: Delegation): Promise<void>;
-    /** Compare-and-set: true when this ended it, false when it had ended before, by time or by somebody, or never was. */
+    /** Compare-and-set. Returns true if this call ended it, and false if it had already ended or never existed. */
     end(id: DelegationId, at: number): Promise<boolean>;
   };
   readonly digests: {
     several(userIds: readonly string[]): Promise<readonly SentDigest[]>;
-    /** Compare-and-set: `revision` is one more than what was read, 1 for a person without one; false changes nothing. */
+    /** Compare-and-set. `revision` is one higher than the one read, or 1 for the first. Returns false if nothing was stored. */
     put(next: SentDigest): Promise<boolean>;
   };
   readonly leases: {
@@ -179,8 +179,8 @@ export interface Tx {
   };
   readonly locks: {
     /**
-     * Takes all keys for the owner or none; taking again what one holds succeeds. Keys nest: `a:shop` conflicts with
-     * `a:shop/deployment/checkout`. Answers null, or who holds the first that is taken.
+     * Takes all keys for the owner, or none. Taking a key again succeeds. Keys nest: `a:shop` conflicts with
+     * `a:shop/deployment/checkout`. Returns null, or the holder of the first conflicting key.
      */
     take(keys: readonly string[], owner: RequestId): Promise<RequestId | null>;
     free(owner: RequestId): Promise<void>;
@@ -204,10 +204,10 @@ export interface ReviewReads {
 
 export interface ReviewFilter {
   readonly state?: ReviewState;
-  /** Only those that are no longer open. */
+  /** Lists only finished reviews. */
   readonly done?: boolean;
   readonly request?: RequestId;
-  /** Uses of this person. */
+  /** Lists only this person's uses. */
   readonly human?: HumanId;
   readonly newestFirst?: boolean;
   readonly limit: number;
@@ -227,7 +227,7 @@ export type SettingName =
   | "campaign";
 
 export interface LinkReads {
-  /** Every link there is or was, oldest first. */
+  /** Lists all links, including ended ones, oldest first. */
   all(): Promise<readonly AccountLink[]>;
 }
 
@@ -286,7 +286,7 @@ export interface GrantReads {
 
 /** Reads about tokens that wait to be handed over, without decrypting them. */
 export interface GrantTokenReads {
-  /** When the token that was made for this request ends; null when none waits. */
+  /** Returns when this request's token expires, or null if no token is waiting. */
   expiresAt(request: RequestId): Promise<number | null>;
 }
 
@@ -307,7 +307,7 @@ export interface GrantFilter {
 export interface AuditReads {
   /** Returns only whole records. Pruned ones match nothing. */
   list(filter: AuditFilter): Promise<readonly AuditRecord[]>;
-  /** The log as it is stored, pruned records too: the records' own lines, in order. */
+  /** Returns the log's stored lines in order, including pruned records. */
   lines(after: { readonly afterSeq: number; readonly limit: number }): Promise<readonly StoredLine[]>;
   /** The newest record, or null for an empty log. */
   head(): Promise<AuditRecord | null>;
@@ -341,7 +341,7 @@ export interface OutboxReads {
   /** The waiting rows above this id, due or not, in the order of their commits. `lastId` is the last id given out. */
   after(id: number, limit: number): Promise<{ readonly rows: readonly OutboxRow[]; readonly lastId: number }>;
   sent(key: string): Promise<SentMessage | null>;
-  /** Of a message that was not sent; null where there is no row of that key. */
+  /** Looks up a message that was not sent. Returns null if no row has that key. */
   unsent(key: string): Promise<"waiting" | "dropped" | null>;
   /** Finds a message's key by its channel and timestamp. */
   keyOf(channelId: string, ts: string): Promise<string | null>;
@@ -351,7 +351,7 @@ export interface OutboxReads {
    * expired.
    */
   claim(ids: readonly number[], until: number): Promise<OutboxClaim>;
-  /** All these rows went out as the one message, which is remembered under each one's key. */
+  /** Marks these rows as sent in one message, which is remembered under each row's key. */
   markSent(ids: readonly number[], sent: SentMessage, how: MarkSentOptions): Promise<void>;
   /** Retries at that time. A newer row of the same living message waits as long, and shares its `doubtUntil`. */
   markLater(
@@ -387,7 +387,7 @@ export interface SentDigest {
   readonly openedAt: number;
   /** When they last got a notification. */
   readonly pingedAt: number;
-  /** What the message shows; empty when nothing waits. */
+  /** The requests that the message shows. Empty if none is waiting. */
   readonly requests: readonly RequestId[];
 }
 

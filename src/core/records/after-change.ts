@@ -1,4 +1,4 @@
-// Types for the check after a change: which workloads it is about, how they were before, and whether the change helped.
+// Types for the check after a change: which workloads it covers, their state before, and whether the change helped.
 
 import type { Digest } from "../json/digest.ts";
 import type { ObjectRef } from "../kube/kube.ts";
@@ -16,11 +16,14 @@ export interface AfterChange {
   readonly workloads: readonly CheckedWorkload[];
   /** For the undo of a commit: the workload as it will be left. A merge can come long after the claim, and renews this. */
   readonly left?: WorkloadState;
-  /** How many more the change is about, which are not checked. */
+  /** How many further changed workloads are not checked. */
   readonly leftOut?: number;
-  /** Absent until there is something to say. */
+  /** Absent until the check has a result. */
   readonly verdict?: ChangeVerdict;
-  /** When a check found that the rollout had failed by the change's own pods, and not for want of a node, say. */
+  /**
+   * When a check found that the rollout failed because of the change's own pods, and not, for example, because no node
+   * had room.
+   */
   readonly ownFailureAt?: number;
   /** When the check ended. The verdict is final then. */
   readonly closedAt?: number;
@@ -48,7 +51,7 @@ export interface PodFigures {
 /** `room`: pods find no node, or can't be created. */
 export type PodTrouble = "restarts" | "start" | "evictions" | "readiness" | "room";
 
-/** The further fields are absent where the watch cache showed nothing amiss, and in the records of earlier versions. */
+/** The further fields are absent if the watch cache showed no problem, and in the records of earlier versions. */
 export interface PodsBefore extends PodFigures {
   readonly troubles?: readonly PodTrouble[];
   /** The hash of the pods' template, if all have the same. */
@@ -63,17 +66,17 @@ export interface PodsBefore extends PodFigures {
 
 export interface ChangeVerdict {
   /**
-   * `mixed`: something is wrong, and it is not sure that the change is the cause. People are told, and nothing is undone.
+   * `mixed`: something is wrong, but the change may not be the cause. People are notified, and nothing is undone.
    * `unknown`: data is missing, or somebody else's change came first.
    */
   readonly kind: "worse" | "mixed" | "better" | "same" | "unknown";
-  /** Of `mixed`: no pod is ready. */
+  /** For `mixed`: no pod is ready. */
   readonly isOutage?: true;
-  /** Of `mixed`: something else explains it, so it does not turn into `worse` while it lasts. */
+  /** For `mixed`: something else explains the problem, so the verdict does not become `worse` while that lasts. */
   readonly hasOtherCause?: true;
   /** An earlier verdict was `worse` or `mixed`. */
   readonly hadTrouble?: true;
-  /** "Errors fell from 31 % to 0.2 %." Only for those who may read what it is made of. */
+  /** "Errors fell from 31 % to 0.2 %." Shown only to people who may read its sources. */
   readonly says: string;
   /** The same without figures, for everybody who may see the request. */
   readonly brief: string;
@@ -86,5 +89,5 @@ export interface ChangeVerdict {
   readonly at: number;
 }
 
-/** The verdict as the request's card words it. */
+/** Formats the verdict for the request's card. */
 export const verdictOnCard = ({ isOnCard, says, brief }: ChangeVerdict): string => (isOnCard ? says : brief);

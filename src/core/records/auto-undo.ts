@@ -1,4 +1,4 @@
-// Types for `--undo-if-worse`: the undo that is approved with a change, and how it stands once the change is made.
+// Types for `--undo-if-worse`: the undo that is approved with a change, and its state after the change.
 
 import type { RequestId } from "../ids.ts";
 import type { Digest } from "../json/digest.ts";
@@ -59,7 +59,7 @@ export interface UndoneChange {
   readonly request: RequestId;
   /** The requirement that the votes for the change met. */
   readonly met: Requirement | null;
-  /** Break-glass stood for these votes, so nobody may have given them. */
+  /** Break-glass replaced these votes, so they may never have been cast. */
   readonly isByBreakGlass?: true;
   readonly left: LeftState;
   /** What got worse, as a sentence. */

@@ -7,7 +7,7 @@ import type { PreviewedChange } from "./object-change.ts";
 
 export type Delivery = "commit" | "pullRequest";
 
-/** Replaces `length` UTF-16 code units of the text before, from `offset`. */
+/** Replaces `length` UTF-16 code units of the old text, starting at `offset`. */
 export interface Splice {
   readonly offset: number;
   readonly length: number;
@@ -59,7 +59,7 @@ export interface CommitChange {
   readonly objects: readonly PreviewedChange[];
   /** In `objects`, a field that the cluster has already starts from Git's value. Absent in plans of earlier versions. */
   readonly startsFromGit?: true;
-  /** What the bot's sync deploys besides, because it waits in the branch. */
+  /** Other changes that wait in the branch, which the bot's sync deploys too. */
   readonly waiting: { readonly commits: readonly WaitingCommit[]; readonly objects: readonly PreviewedChange[] };
   /** The other verbs that would make the same changes. The policy is asked about each. */
   readonly sameAs: readonly SameAs[];
@@ -92,5 +92,5 @@ export function applySplices(text: string, splices: readonly Splice[]): string {
   );
 }
 
-/** They warn that an owner undoes the change, which is not true of a commit. */
+/** These risks warn that an owner will undo the change, which is not true of a commit. */
 export const ownerRisks: readonly string[] = ["gitops-owns", "helm-owns", "kubectl-owns"];

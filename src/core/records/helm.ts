@@ -16,10 +16,10 @@ export interface ReleaseName {
   readonly name: string;
 }
 
-/** Keys of maps, and indexes of lists. */
+/** A path of map keys and list indexes. */
 export type ValuePath = readonly (string | number)[];
 
-/** One value that an upgrade changes. It is no credential. */
+/** One value that an upgrade changes. It is never a credential. */
 export interface Assignment {
   readonly path: ValuePath;
   /** A scalar, an empty list or an empty map. An integer beyond 2^53 is the text of its digits. */
@@ -39,8 +39,9 @@ export interface PinnedChart {
 }
 
 /**
- * Which whole numbers among the stored values are integers to Helm; the others are floats. A release stores JSON, which does not say.
- * `most`: all but those that the manifest prints as floats. `large`: of these, the ones from a million up.
+ * Which whole numbers among the stored values Helm treats as integers. The others are floats. A release stores JSON,
+ * which loses the difference. `most`: all except those that the manifest prints as floats. `large`: only those from a
+ * million up.
  */
 export type StoredIntegers = "most" | "large" | "all" | "none";
 
@@ -62,7 +63,7 @@ export interface ReleaseChange extends ReleaseName {
   readonly set: JsonObject;
   /** How `set` changes the stored values, in order. Earlier versions of the bot merged it. The fingerprint covers the effect. */
   readonly assignments?: readonly Assignment[];
-  /** What an upgrade runs. Absent: the chart that `base` stores. */
+  /** The chart that an upgrade uses. Defaults to the chart that `base` stores. */
   readonly chart?: PinnedChart;
   /** Only for an upgrade. Absent: every number is a float. The fingerprint covers its effect. */
   readonly numberTypes?: NumberTypes;
@@ -91,7 +92,7 @@ export function releaseIn(changes: readonly { readonly kind: string }[]): Releas
   return changes.find((change): change is ReleaseChange => change.kind === "release");
 }
 
-/** The revision that records the run: a test makes no new one. */
+/** Returns the revision that records the run. A test creates no new revision. */
 export const revisionAfter = ({ action, from }: ReleaseChange): number => from.revision + (action === "test" ? 0 : 1);
 
 export const releaseSecretName = (name: string, revision: number): string => `sh.helm.release.v1.${name}.v${revision}`;

@@ -40,7 +40,7 @@ export interface EffectChange {
   readonly system: string;
   /** What is made or changed there: "silence". */
   readonly effect: string;
-  /** The affected thing, by the system's own name for it. Locks, rules and the audit log use this name. */
+  /** The affected resource, as the system names it. Locks, rules and the audit log use this name. */
   readonly on: string;
   readonly input: JsonObject;
   /** Its state when it was read. */
@@ -48,7 +48,7 @@ export interface EffectChange {
   /** The real payload, if `input` leaves out secret values. It is in the digest, but never shown. */
   readonly unshown?: JsonObject;
   /**
-   * Changes to one thing run one at a time. Those that name a `turn` wait only for each other, so that a stop need not
+   * Changes to one resource run one at a time. Changes with a `turn` wait only for each other, so that a stop need not
    * wait for the run's end.
    */
   readonly turn?: string;
@@ -119,7 +119,7 @@ export function changesOnlySettings({ changes }: { readonly changes: readonly Ch
   return settingChanges(changes).length === changes.length;
 }
 
-/** How the result is read back before "done" is said. */
+/** How the result is verified before the request counts as done. */
 export type Goal =
   /** kubectl rollout status: the object's rollout reached its end. */
   | { readonly kind: "rollout"; readonly object: ObjectRef }
@@ -135,7 +135,7 @@ export type Goal =
   | { readonly kind: "canary"; readonly object: ObjectRef }
   /** The object of that uid is gone. */
   | { readonly kind: "gone"; readonly object: ObjectRef }
-  /** None of the pods that the plan evicts is left on the node, nor any that was being deleted. */
+  /** No pod that the plan evicts is left on the node, and none that was being deleted. */
   | { readonly kind: "drained"; readonly object: ObjectRef }
   /** The object exists and still holds what was written. */
   | { readonly kind: "present"; readonly object: ObjectRef }
@@ -167,7 +167,7 @@ export type Undo =
   | { readonly kind: "command"; readonly invocation: Invocation; readonly says: string }
   | { readonly kind: "none"; readonly because: string };
 
-/** What an action's `decide` gives: everything but what needs the server's dry run. */
+/** The result of a verb's `decide`: a plan without the parts that need the server's dry run. */
 export interface Draft {
   /** One sentence in the imperative: "Roll back checkout in shop from revision 42 to 41". */
   readonly title: string;
@@ -180,7 +180,7 @@ export interface Draft {
   readonly risks: readonly RiskFact[];
   /** Facts about other objects that the server cannot guard: recorded, with their age. */
   readonly observations: readonly Observation[];
-  /** What this does not do, for the card: "ConfigMaps and Secrets are not rolled back". */
+  /** Notes on what the change does not do, for the card: "ConfigMaps and Secrets are not rolled back". */
   readonly notes: readonly string[];
   /** Lines that approvers read on the card itself, such as a cost. Like notes, they are outside the digest. */
   readonly highlights?: readonly string[];
@@ -207,7 +207,7 @@ export interface Draft {
   readonly offer?: Choice;
   /** The bot undoes the change by itself. */
   readonly end?: PlannedEnd;
-  /** What it runs or deploys: rules can ask for its CI result. */
+  /** The commit that it runs or deploys. Rules can require its CI result. */
   readonly commit?: Commit;
   /** Who triggered a waiting deployment. These people never approve it. */
   readonly triggeredBy?: TriggeredBy;
@@ -246,11 +246,11 @@ export interface TypedObject {
 /** A draft whose changes were dry-run. */
 export interface Plan extends Omit<Draft, "changes" | "restores">, Restoration {
   readonly verb: string;
-  /** Version of the verb's meaning; a new one voids old approvals. */
+  /** The version of the verb's meaning. A new version voids old approvals. */
   readonly schema: number;
   readonly changes: readonly PlannedChange[];
   readonly digest: Digest;
-  /** The verb that was typed, if the line was read as another command. What restricts it holds too. */
+  /** The verb that was typed, if the line was read as another command. Rules that restrict it apply too. */
   readonly typedWord?: string;
   /** Rules about them restrict the plan. They are outside the digest. */
   readonly typedObjects?: readonly TypedObject[];
@@ -260,14 +260,14 @@ export interface Plan extends Omit<Draft, "changes" | "restores">, Restoration {
   readonly sensitive: boolean;
 }
 
-/** All that a plan says beside its changes and risks, for readers that get one list. */
+/** Returns a plan's notes and highlights as one list, without its changes and risks. */
 export const remarksOf = ({ notRestored = [], highlights = [], notes }: Plan): readonly string[] => [
   ...notRestored,
   ...highlights,
   ...notes,
 ];
 
-/** Copies what was typed, and the revision that it meant, to a plan that was made again, which does not know it. */
+/** Copies the typed command, and the revision that it meant, to a plan that was prepared again and lacks them. */
 export function withTypedAs(first: Pick<Plan, "typedAs" | "typedWord" | "restored">, again: Plan): Plan {
   const { typedAs, typedWord, restored } = first;
   const worded = typedWord === undefined ? again : { ...again, typedWord };

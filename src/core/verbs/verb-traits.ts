@@ -2,7 +2,7 @@
 
 import type { Via } from "./via.ts";
 
-/** What can give a command besides a person. A verb that does not list one is refused to it. */
+/** The senders of a command other than a person. A verb is refused to those that it does not list. */
 export type Automation = "agents" | "runbooks" | "schedules";
 
 /** The basic verb whose purpose a change serves. `other`: none does. */
@@ -32,7 +32,7 @@ export interface ChangeTraits {
   /** Verbs that a rule must allow as well. A plan can give their arguments, and name more. */
   readonly alsoDecidedAs?: readonly string[];
   readonly usableBy: readonly Automation[];
-  /** It stops or takes back running work, so the bot stops watching earlier requests on the same objects. */
+  /** The verb stops or reverts running work, so the bot stops watching earlier requests on the same objects. */
   readonly stops: boolean;
   /** How its edits reach what Helm owns. Absent: by an upgrade if it has the flag `--via`, and else by a patch. */
   readonly defaultVia?: Via;
@@ -47,7 +47,7 @@ export interface ReadTraits {
   readonly shows: readonly BasicRead[];
   /** The resources that it shows as `get` does, such as `cronjobs.batch`. Absent: the kinds of its target. */
   readonly showsKinds?: readonly string[];
-  /** As a change's. */
+  /** The same as a change's `intent`. */
   readonly intent?: BasicRead;
 }
 
@@ -57,7 +57,7 @@ export interface OwnTraits {
   readonly stops: boolean;
 }
 
-/** Of a verb of any kind. */
+/** The traits of any kind of verb. */
 export interface VerbTraits {
   readonly intent?: Intent | BasicRead;
   readonly alsoDecidedAs?: readonly string[];

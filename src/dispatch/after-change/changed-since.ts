@@ -21,7 +21,7 @@ export function specMarksOf(workload: KubeObject): { readonly spec: Digest; read
   return { spec: specDigestOf(workload), ...(typeof replicas === "number" ? { replicas } : {}) };
 }
 
-/** An autoscaler's work is nobody's change. `live` is null where there is no such object. */
+/** An autoscaler's work does not count as a change. `live` is null if there is no such object. */
 export async function isChangedSince(
   cluster: Cluster,
   { object, spec, replicas }: CheckedWorkload,

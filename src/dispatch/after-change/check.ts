@@ -23,7 +23,7 @@ import { mayShowOnCard } from "./readers.ts";
 import type { Found } from "./record.ts";
 import { windowEndOf } from "./schedule.ts";
 
-/** Later than this after the window, the pods no longer tell of the change. */
+/** This long after the window, the pods no longer reflect the change. */
 const maxLateMs = 10 * minuteMs;
 const plotTimeoutMs = 5_000;
 

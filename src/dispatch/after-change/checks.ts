@@ -1,5 +1,5 @@
-// Repeats the check after a change in memory, so that only news cost the store anything.
-// The stored job guarantees the final verdict; a process that starts takes up the checks of all open windows.
+// Repeats the check after a change in memory, so that only a new verdict costs a store write.
+// The stored job guarantees the final verdict, and a starting process resumes the checks of all open windows.
 
 import type { RequestId } from "../../core/ids.ts";
 import type { ObjectRef } from "../../core/kube/kube.ts";
@@ -33,7 +33,7 @@ export interface RunningChecks extends ChangeChecks {
 
 interface Running {
   readonly abort: AbortController;
-  /** As it was last read or stored. */
+  /** The request as it was last read or stored. */
   request: Request;
 }
 
@@ -80,7 +80,7 @@ export function makeChangeChecks(deps: Deps): RunningChecks {
       const ids = [...running.keys()];
       for (const { abort } of running.values()) abort.abort("stopped");
       if (deps.store.exclusive || ids.length === 0) return;
-      // Another replica goes on with them.
+      // Another replica continues them.
       await deps.store
         .transact(async (tx) => {
           for (const id of ids) await tx.jobs.put(checkJob(id, deps.clock.now()));

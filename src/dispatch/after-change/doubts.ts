@@ -1,6 +1,6 @@
 // The reasons not to blame a change for harm, in the words that follow "but" on its card.
 
-/** These stand for as long as the trouble lasts: pods in back-off recover later than what made them crash. */
+/** These causes count for as long as the problem lasts, because pods in back-off recover later than what made them crash. */
 export const otherCauses = {
   roseBefore: "they had begun to rise before the change",
   oldPodsErred: "the pods from before the change failed alike",

@@ -1,4 +1,4 @@
-// What the judgements after a change share: their result, and where a check stands in time.
+// Shared types of the judgements after a change: their result, and the timing of a check.
 
 import type { ChangeVerdict } from "../../core/records/after-change.ts";
 import type { RequestState } from "../../core/records/request.ts";
@@ -9,7 +9,7 @@ export type Finding = Pick<ChangeVerdict, "kind" | "says" | "brief" | "isOutage"
   readonly isUnread?: true;
 };
 
-/** Where a check stands in time. */
+/** The timing of a check. */
 export interface Moment {
   readonly now: number;
   /** Before the first write. */
@@ -20,7 +20,7 @@ export interface Moment {
   readonly windowMs: number;
   /** The window is over. */
   readonly isFinal: boolean;
-  /** The verdict on the card names another cause of the trouble, which still stands. */
+  /** The verdict on the card names another cause of the problem, which still applies. */
   readonly hasOtherCause?: boolean;
 }
 
@@ -34,7 +34,7 @@ export function notKnown(why: string, figures = ""): Finding {
   return { kind: "unknown", says: `${brief}${figures}`, brief };
 }
 
-/** What was seen, with its figures and without. */
+/** An observation, described with and without its figures. */
 export interface Seen {
   readonly says: string;
   readonly brief: string;

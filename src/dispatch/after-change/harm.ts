@@ -1,4 +1,4 @@
-// Finds harm to the pods of a change that is sure enough to undo it for, unless something else explains it. Pure.
+// Finds harm to a change's pods that is certain enough to trigger an undo, unless something else explains it. Pure.
 
 import { textAt } from "../../core/json/json.ts";
 import { minuteMs } from "../../core/time/duration.ts";
@@ -58,14 +58,14 @@ function keepsEnding(sign: Sign, { moment }: Signs, patience: number): boolean {
   return hasRun && restarts >= (kind === "out-of-memory" ? 2 : 3);
 }
 
-/** An eviction for a node's shortage says nothing of the pod. */
+/** An eviction because a node ran short is not the pod's fault. */
 function isOverDiskLimit({ kind, level, pod, object }: Sign, { events }: Signs): boolean {
   if (kind !== "evicted" || level !== "failing") return false;
   const told = events.filter((event) => podIn(event) === pod).map((event) => textAt(event, "message"));
   return [textAt(object, "status", "message"), ...told].some(isOverOwnLimit);
 }
 
-/** Only a container that has been started: a lost node, a volume or a readiness gate is none of its doing. */
+/** Only a started container counts, because a lost node, a volume or a readiness gate is not its fault. */
 function staysUnready(sign: Sign, { moment, health, before }: Signs, patience: number): boolean {
   const { trouble, isPresent, level, status } = sign;
   // The wait for a volume or an image is not part of its start.

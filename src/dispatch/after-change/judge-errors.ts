@@ -7,9 +7,9 @@ import type { Finding } from "./finding.ts";
 /** With fewer requests, even a large share of errors could be missed. */
 export const minRequests = 50;
 const minFailures = 5;
-/** So few still show an outage. */
+/** This few requests can still show an outage. */
 export const minFewRequests = 2 * minFailures;
-/** In standard errors. The check is repeated, so chance must explain very little. */
+/** In standard errors. The check is repeated, so a result by chance must be very unlikely. */
 const minDistance = 3;
 
 /** null where there are too few requests to tell. */

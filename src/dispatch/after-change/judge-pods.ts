@@ -97,7 +97,7 @@ function counts(sign: Sign, { moment, signs }: Signs): boolean {
 const isLateCrash = ({ kind, lastAt, status }: Sign): boolean =>
   kind === "restarts" && status?.end !== null && lastAt - (status?.podStart ?? 0) >= startingMs;
 
-/** Not while it may still pass, or turn into harm that is sure. */
+/** False while the sign may still pass, or turn into certain harm. */
 function isWorthTelling(sign: Sign, { moment }: Signs): boolean {
   const { kind, level, isPresent, lastedMs, count, usualRestarts } = sign;
   const isStarting = isPresent && level === "noted";

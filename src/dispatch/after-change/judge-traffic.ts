@@ -25,11 +25,11 @@ export const holdMs = 90_000;
 export interface TrafficReading {
   readonly traffic: Traffic;
   readonly neighbours: Neighbours;
-  /** What the pods show against the change as the cause of errors. */
+  /** Evidence from the pods against the change as the cause of errors. */
   readonly doubt?: Doubt | null;
 }
 
-/** A string says why the metrics tell nothing yet. null: there are too few requests. */
+/** Returns a string that says why the metrics are inconclusive so far, or null if there are too few requests. */
 export function judgeTraffic({ traffic, neighbours, doubt }: TrafficReading, moment: Moment): Finding | string | null {
   const { stepMs, spanMs, before } = traffic;
   const fromMs = countsFrom(moment) + spanMs;
@@ -47,7 +47,7 @@ export function judgeTraffic({ traffic, neighbours, doubt }: TrafficReading, mom
   const riseBy = (measure: Measure): Rise => {
     const present = presentOf(points, steps, measure);
     const { count, errors } = shareOf(present, measure);
-    // The first point stands for its whole span, which matters in a window of seconds.
+    // The first point covers its whole span, which matters in a window of seconds.
     const covered = points.length < 3 ? (points.length - 1 + spanMs / stepMs) / points.length : 1;
     const levels = { before: levelBefore(before, measure), after: { count: count * covered, errors } };
     return { ...levels, measure, present, threshold: (levels.before.errors + levels.after.errors) / 2 };
@@ -87,7 +87,7 @@ const fromTo = ({ before, after }: Pick<Rise, "before" | "after">): string =>
 
 /** Good answers have collapsed: the requests are gone, or are answered with 4xx. */
 function fallOf({ before, stepMs }: Traffic, present: readonly TrafficPoint[]): Seen | null {
-  // The lower one, so that the end of a short peak is no fall.
+  // Use the lower one, so that the end of a short peak does not count as a drop.
   const was = Math.min(perStep(before).good, perStep(lastOf(before, minuteMs / stepMs, minRequests)).good);
   const is = perStep(present);
   const shares = { before: levelBefore(before, notGood), after: shareOf(present, notGood) };

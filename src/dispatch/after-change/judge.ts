@@ -72,7 +72,7 @@ const rankOf = ({ kind, isOutage }: Finding): number => order.indexOf(kind) - (i
 
 export function judgeAll(readings: readonly Reading[], moment: Moment, leftOut = 0): Finding & { of?: Reading } {
   const all = readings.map((of) => ({ ...judgeWorkload(of, moment), of }));
-  // A workload that is scaled to zero beside others, as the Deployment of a Rollout is, says nothing.
+  // Ignore a workload that is scaled to zero next to others, such as the Deployment of a Rollout.
   const running = all.filter(({ of: { pods } }) => typeof pods === "string" || pods.health.state !== "scaled-to-zero");
   const judged = running.length > 0 ? running : all;
   const [first] = judged.toSorted((a, b) => rankOf(a) - rankOf(b));

@@ -22,10 +22,10 @@ export async function readNeighboursFail(cluster: Cluster, object: ObjectRef, mo
   return pods.some((pod) => isWanted(pod) && isOther(workloadOf(pod)) && hasBegunToFail(pod, moment));
 }
 
-/** What fails a moment before the change has its cause before it, and may reach the changed workload later. */
+/** A failure just before the change has an earlier cause, and may reach the changed workload later. */
 const shortlyMs = 60_000;
 
-/** It was ready until about the change. A pod that is being released, or that has crashed for days, tells nothing. */
+/** Whether it was ready until about the change. A pod that is being released, or has crashed for days, is no evidence. */
 function hasBegunToFail(pod: KubeObject, { startedAt, now }: Moment): boolean {
   const createdAt = momentAt(pod, "metadata", "creationTimestamp") ?? now;
   const since = changedAt(pod, "Ready") ?? 0;

@@ -1,11 +1,11 @@
-// Decides when a finding becomes the verdict on the card, and what it says of the one before. Pure.
+// Decides when a finding becomes the verdict on the card, and how it refers to the previous verdict. Pure.
 
 import type { ChangeVerdict } from "../../core/records/after-change.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 import { type Finding, type Moment, noted, notKnown } from "./finding.ts";
 
 interface Showing extends Moment {
-  /** An automatic undo would still act on "Worse", so that must stand only while it is true. */
+  /** An automatic undo would still act on "Worse", so that verdict must last only while it is true. */
   readonly mayStillUndo?: boolean;
 }
 
@@ -47,7 +47,7 @@ function afterTrouble(found: Finding, note: string): Finding {
   return { ...noted({ ...found, says: again(found.says), brief: again(found.brief) }, note), hadTrouble: true };
 }
 
-/** What was seen before somebody else's change stays true of this one. */
+/** Observations from before somebody else's change remain true of this one. */
 export function verdictAfterLaterChange(shown: ChangeVerdict | undefined): Finding {
   return shown === undefined ? notKnown("it was changed again meanwhile") : noted(shown, "It was changed again since.");
 }

@@ -7,7 +7,7 @@ import { troubleMessage } from "../render/after-change.ts";
 import { cardKey } from "../request/card-key.ts";
 import { undoCommandOf } from "../request/messages.ts";
 
-/** An edit notifies nobody. The requester may not be in the card's channel, so they are told where they asked. */
+/** An edit notifies nobody. The requester may not be in the card's channel, so they are notified where they asked. */
 export function troubleNotice(deps: Deps, request: Request): OutboxMessage {
   const { id, askedIn, card } = request;
   const verdict = request.afterChange?.verdict;

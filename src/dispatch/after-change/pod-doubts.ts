@@ -1,4 +1,4 @@
-// Looks for what speaks against a change as the cause of harm to its pods, or of its errors. Pure.
+// Looks for evidence against a change as the cause of harm to its pods, or of its errors. Pure.
 
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
@@ -9,7 +9,7 @@ import { type Doubt, openDoubts, otherCauses } from "./doubts.ts";
 import type { Harm } from "./harm.ts";
 import { nameOf, type Sign, type Signs, troublesBefore } from "./signs.ts";
 
-/** What containerd and CRI-O pass on when a registry does not answer, or has had enough. */
+/** The errors that containerd and CRI-O report when a registry does not answer, or rate-limits pulls. */
 const registryDown =
   /i\/o timeout|handshake timeout|deadline exceeded|connection (?:refused|reset)|toomanyrequests|Too Many Requests|\b50[0234] [A-Z]|QPS exceeded/;
 
@@ -43,7 +43,7 @@ export function doubtAboutHarm(all: Signs, harm: Harm): Doubt | null {
   return isAtStart ? null : doubtByNeighbours(all);
 }
 
-/** What explains errors, whatever the metrics say. */
+/** Returns another explanation of the errors, independent of the metrics. */
 export function doubtAboutErrors(all: Signs): Doubt | null {
   const { signs, health, before, moment } = all;
   const isNodeTrouble = (sign: Sign): boolean =>

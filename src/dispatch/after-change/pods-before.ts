@@ -11,7 +11,7 @@ import type { Symptom } from "../../kubernetes/health/symptom.ts";
 import type { PodsRead } from "./pods.ts";
 import { nameOf, troubleIn } from "./signs.ts";
 
-/** More restarts than these are no way to start. */
+/** More restarts than this are not a normal start. */
 const maxStartRestarts = 5;
 
 export function podsBefore({ pods: all, health }: PodsRead): PodsBefore {

@@ -44,7 +44,7 @@ export async function readPods(
   ]);
   if (isRefusal(listed)) return listed;
   const pods = listed.filter((pod) => workloadOf(pod) === `${kind.kind}/${name}`);
-  // Whoever may not read events still gets a verdict, by the pods' status and the watch.
+  // A person who may not read events still gets a verdict, from the pods' status and the watch.
   const events = (isRefusal(warnings) ? [] : warnings).filter((one) =>
     textAt(one, "involvedObject", "name").startsWith(name.slice(0, 50)),
   );

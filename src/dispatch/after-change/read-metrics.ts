@@ -14,7 +14,7 @@ import { gaugesOf, mayReadErrors } from "./metrics.ts";
 import { failed, lastOf, shareOf } from "./shares.ts";
 
 export const baselineMs = 5 * minuteMs;
-/** Of a long window, or a long rollout, the end is read. */
+/** For a long window or a long rollout, only the end is read. */
 const maxSteps = 180;
 
 interface Asking {

@@ -7,7 +7,7 @@ import { statusRights } from "../lookups/health.ts";
 import { audienceOf, cardReaders } from "../lookups/readers.ts";
 import { mayReadErrors } from "./metrics.ts";
 
-/** Whoever can't be checked may not. */
+/** A person who can't be checked may not read them. */
 async function mayReadFigures(
   deps: Deps,
   { afterChange }: Request,

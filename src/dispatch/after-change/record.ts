@@ -51,7 +51,7 @@ async function hasUndoBegun(tx: Tx, { autoUndo }: Request): Promise<boolean> {
   return undo !== null && changedAtOf(undo) !== null;
 }
 
-/** Each kind of notice has one key, so trouble that comes and goes is told once. */
+/** Each kind of notice has one key, so a problem that comes and goes is reported once. */
 function isNews(request: Request, shown: ChangeVerdict | undefined): boolean {
   const verdict = request.afterChange?.verdict;
   if (verdict?.kind === "worse") return shown?.kind !== "worse" && !isLeftToUndo(request);

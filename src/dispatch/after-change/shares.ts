@@ -38,7 +38,7 @@ export function levelBefore(points: readonly TrafficPoint[], measure: Measure): 
   return shareOf(points.slice(-length), measure);
 }
 
-/** The points that tell of the present. Where nearly all fail, a few requests are enough. */
+/** Returns the points that describe the present. If nearly all requests fail, a few are enough. */
 export function presentOf(points: readonly TrafficPoint[], steps: number, measure: Measure): readonly TrafficPoint[] {
   const few = lastOf(points, steps, minFewRequests);
   return shareOf(few, measure).errors >= 0.9 ? few : lastOf(points, steps, minRequests);
@@ -48,7 +48,7 @@ export function presentOf(points: readonly TrafficPoint[], steps: number, measur
 export function lasts(points: readonly TrafficPoint[], measure: Measure, threshold: number): boolean {
   const parts = Math.min(3, points.length);
   const thirds = Map.groupBy(points, (_, index) => Math.floor((index * parts) / points.length));
-  // So many requests that some of them would have failed.
+  // There are enough requests that some of them would have failed.
   const latest = lastOf(points, 1, 3 / threshold);
   return [...thirds.values(), latest].every((part) => shareOf(part, measure).errors >= threshold);
 }

@@ -32,7 +32,7 @@ export interface Sign extends Symptom {
   /** Absent if the pod is gone, or the sign is the workload's. */
   readonly object: KubeObject | undefined;
   readonly status: Container | undefined;
-  /** So many restarts say nothing, since pods had them before too. */
+  /** This many restarts are normal, because pods had them before too. */
   readonly usualRestarts: number;
 }
 
@@ -95,7 +95,7 @@ const troubles: Readonly<Record<Symptom["kind"], PodTrouble>> = {
 export const troubleIn = ({ kind, reason }: Symptom): PodTrouble =>
   reason === "CrashLoopBackOff" ? "restarts" : troubles[kind];
 
-/** What was wrong before the change. Without `troubles`, the figures tell. */
+/** Returns the problems from before the change. Without `troubles`, they are derived from the figures. */
 export const troublesBefore = ({
   troubles: known,
   restarting,

@@ -1,4 +1,4 @@
-// Looks for what speaks against a change as the cause of a lasting rise of errors. Pure.
+// Looks for evidence against a change as the cause of a lasting rise of errors. Pure.
 
 import type { BeforeAndAfter, Requests, Served, Traffic, TrafficPoint } from "../../core/ports/gauge.ts";
 import { minuteMs } from "../../core/time/duration.ts";
@@ -42,12 +42,16 @@ function beganBefore({ before, across, ofOldPods, stepMs, spanMs }: Traffic, ris
   // With little traffic, the last two failures are all that an outage has shown yet.
   const endings = before.slice(-steps).map((_, index) => shareOf(before.slice(-index - 1), measure));
   if (endings.some(({ count, errors }) => errors >= threshold && errors * count >= 1.5)) return true;
-  // What the last scrape before the change missed shows in the next. Old pods, where they can be told, show it better.
+  // Errors that the last scrape before the change missed show in the next. Old pods, if they can be identified, show
+  // them better.
   if (across === null || ofOldPods !== null) return false;
   return shareOf([across], measure).errors > threshold + (rise.after.errors - threshold) / 10;
 }
 
-/** In the time in which the workload as a whole failed. A few errors as old pods end are lost among their good answers. */
+/**
+ * Checks the period in which the whole workload failed. A few errors while old pods shut down are diluted by their good
+ * answers.
+ */
 function failOnOldPods({ after, ofOldPods }: Traffic, { measure, threshold, before }: Rise): boolean {
   const first = after.find((point) => shareOf([point], measure).errors >= (before.errors + threshold) / 2);
   const old = shareOf(ofOldPods?.filter(({ atMs }) => atMs >= (first?.atMs ?? 0)) ?? [], measure);

@@ -47,7 +47,7 @@ export async function checkUnchanged(clusters: Clusters, plan: Plan, left: LeftS
   return scaler === "somebody" ? changedSince(name) : live;
 }
 
-/** Asked whenever the undo is planned again, so also after a hold, a conflict or a crash. */
+/** Called whenever the undo is planned again, so also after a hold, a conflict or a crash. */
 export async function checkUndoFits(clusters: Clusters, undo: Plan, left: LeftState): Promise<Refusal | null> {
   const live = await checkUnchanged(clusters, undo, left);
   if (isRefusal(live)) return live;

@@ -1,4 +1,4 @@
-// Stores how the undo of a change stands, with its audit record, its line on the card and its message.
+// Stores the state of a change's undo, with its audit record, its line on the card and its message.
 
 import { fullName } from "../../core/kube/kube.ts";
 import type { Person } from "../../core/person.ts";
@@ -20,7 +20,7 @@ const auditCodes = {
 } as const;
 
 interface Telling {
-  /** Whether the requester and the approvers are notified. The card always says it. */
+  /** Whether the requester and the approvers are notified. The card always shows it. */
   readonly notifies: boolean;
   readonly by?: Person;
 }
@@ -49,7 +49,7 @@ export async function recordAutoUndo(
   return next;
 }
 
-/** After a later request, the harm is no news. */
+/** After a later request, the harm is already known. */
 export const isKnownWorse = ({ afterChange, state }: Request): boolean =>
   afterChange?.verdict?.kind === "worse" && state !== "superseded";
 
@@ -70,7 +70,7 @@ export async function recordDelay(deps: Deps, { id }: Request): Promise<void> {
   deps.nudge();
 }
 
-/** In the transaction of each step of an undo's own request. */
+/** Runs in the transaction of each transition of an undo's own request. */
 export async function syncAutoUndo(deps: Deps, tx: Tx, undo: Request): Promise<void> {
   if (undo.undoes === undefined) return;
   const isHeld = undo.state === "approved" && undo.onHold === true;
@@ -78,7 +78,7 @@ export async function syncAutoUndo(deps: Deps, tx: Tx, undo: Request): Promise<v
   const state = change?.autoUndo?.state;
   if (change === null || (state !== "requested" && (state !== "held" || isHeld))) return;
   const autoUndo = { by: undo.id, ...outcomeOf(undo, undo.undoes.why) };
-  // The undo's card has told the requester, in the same channel.
+  // The undo's card has already notified the requester, in the same channel.
   const isTold =
     undo.state === "done" && undo.card.channelId === change.card.channelId && approvingUsers(change).length === 0;
   await recordAutoUndo(deps, tx, change, { autoUndo, notifies: !isTold });

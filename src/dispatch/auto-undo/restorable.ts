@@ -26,7 +26,7 @@ async function checkNotHeld({ pastChanges }: Ports, object: ObjectRef): Promise<
   return isHeld ? noExactUndo(`A temporary change of ${object.name} is not over yet.`) : null;
 }
 
-/** What runs now is what the undo restores. */
+/** The undo restores what runs now, so that must be healthy. */
 async function checkHealthy(clusters: Clusters, goals: readonly Goal[], object: ObjectRef): Promise<Refusal | null> {
   const cluster = clusterOf(clusters, object.cluster);
   if (isRefusal(cluster)) return cluster;

@@ -51,7 +51,7 @@ export function kindOfResource(resource: string): ObjectKind | undefined {
   return kinds.find((kind) => objectKinds[kind].resources.some((one) => one === resource));
 }
 
-/** Whether the name of an object or a namespace may stand in a menu or a suggestion. */
+/** Whether the name of an object or a namespace may appear in a menu or a suggestion. */
 export function mayShow(deps: Asking, person: Person, target: Target): boolean {
   if (target.kind !== "object") return mayRead(deps, person, { verb: "status", places: [target] });
   const kind = kindOfResource(resourceName(target.object));

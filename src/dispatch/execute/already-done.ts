@@ -19,7 +19,7 @@ import { isMadeIn, isRepeatable, isSameChange, reachesGoalOf } from "../request/
 import { transition } from "../request/transition.ts";
 import { actAs, planAgain } from "./context.ts";
 
-/** Grants and later stages are recorded under their own request, so no other one can stand for it. */
+/** Grants and later stages are recorded under their own request, so no other request can replace it. */
 const canBeDoneByAnother = (request: Request): boolean =>
   request.plan.access?.kind !== "grant" && request.plan.followUp === null && !isRepeatable(request);
 
@@ -111,13 +111,13 @@ async function waitingDuplicates(from: Pick<Tx, "requests"> | Deps["store"], don
   return open.filter((one) => one.isUnreadable !== true && canBeDoneByAnother(one) && reachesGoalOf(done, one));
 }
 
-/** In the transaction that ends a request as done, so that a kill leaves no duplicate waiting. */
+/** Runs in the transaction that ends a request as done, so that a crash leaves no duplicate waiting. */
 export async function endDuplicatesLater({ clock }: Deps, tx: Tx, done: Request): Promise<void> {
   if ((await waitingDuplicates(tx, done)).length > 0)
     await tx.jobs.put({ id: `duplicates:${done.id}`, kind: "duplicates", request: done.id, dueAt: clock.now() });
 }
 
-/** One that can't be checked now keeps waiting, and is checked again before it runs. */
+/** A duplicate that can't be checked now keeps waiting, and is checked again before it runs. */
 export async function endDuplicates(executing: ExecutionDeps, id: RequestId): Promise<undefined> {
   const { store } = executing.deps;
   const done = await store.requests.get(id);

@@ -145,7 +145,7 @@ async function applyObjectChange(
       known = marked.execution?.steps.find((step) => step.index === one.index);
       continue;
     }
-    // The name may be taken by the first call, which came late after all.
+    // The name may be taken by the first call, which arrived late after all.
     if (known !== undefined && change.operation === "create") continue;
     const again = isEviction(change.call) ? change : await changeAgain(acting, reached, change);
     if (isRefusal(again)) return refused(acting, reached, one, again.message);

@@ -18,7 +18,7 @@ type Stepped = { readonly kind: "stepped"; readonly request: Request } | CutShor
 type ReleaseStep = ChangeStep<ReleaseChange> & { readonly maySend: MaySend };
 type Found = { readonly kind: "done" | "absent" | "failed" | "unknown"; readonly says: string };
 
-/** Longer than a call of Helm may take, so that none is under way when another replica takes over. */
+/** Longer than a Helm call may take, so that none is running when another replica takes over. */
 const runLeaseMs = 3 * leaseMs;
 
 export async function applyReleaseChange(

@@ -50,7 +50,7 @@ async function brokenPod(cluster: Cluster, set: ObjectRef): Promise<ObjectRef | 
   return first === undefined ? null : { cluster: set.cluster, kind, namespace: set.namespace, ...first };
 }
 
-/** One of the newest revision may still become ready, and one that is being deleted is replaced. */
+/** A pod of the newest revision may still become ready, and a pod that is being deleted is replaced. */
 function isInTheWay(pod: KubeObject, set: KubeObject): boolean {
   return (
     isControlledBy(pod, set) &&

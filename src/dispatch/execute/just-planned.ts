@@ -22,7 +22,7 @@ export interface JustPlanned {
   readonly versions: readonly string[];
 }
 
-/** In memory only: another replica, or the next process, plans again. */
+/** Kept only in memory. Another replica, or the next process, plans again. */
 const notesOf = memoizeWeak((_: Store) => new Map<RequestId, JustPlanned>());
 
 const isRecent = ({ at }: JustPlanned, now: number): boolean => now >= at && now - at <= maxAgeMs;

@@ -22,7 +22,7 @@ export async function withNotRestored<End extends { readonly outcome: string; re
   return { ...end, says: [end.says.replace(/(?<=[^.\s])\s*$/, "."), ...lines].join(" ").trim() };
 }
 
-/** The bot has compared its own write with the plan. What an app or Helm has written must be read. */
+/** The bot has compared its own write with the plan. A write by an app or Helm must be read back. */
 async function notRestoredBy(clusters: Clusters, plan: Plan): Promise<readonly string[]> {
   const { restored, typedAs, changes, notRestored = [] } = plan;
   if (restored?.object.kind.group !== "apps" || (typedAs === undefined && commitIn(changes) === undefined))

@@ -36,7 +36,7 @@ const haltedAgainMs = 3_000;
 /** A replica of the version that planned it takes it meanwhile. */
 const newerAgainMs = 3_000;
 
-/** A request whose lease ran out is taken over under the next fence; one that is held goes on by itself. */
+/** Takes over a request whose lease has expired, under the next fence. A request that is still held continues by itself. */
 export async function recover(executing: ExecutionDeps, id: RequestId, mustLeave: MustLeave): Promise<JobOutcome> {
   const { deps } = executing;
   const request = await deps.store.requests.get(id);

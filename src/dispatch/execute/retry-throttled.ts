@@ -27,7 +27,7 @@ type Waited =
   | { readonly kind: "again" }
   | { readonly kind: "left" }
   | { readonly kind: "lost"; readonly says: string }
-  /** There is no more waiting, or something forbids the call by now. */
+  /** The retries are used up, or something forbids the call by now. */
   | { readonly kind: "none"; readonly says: string };
 
 type Waiting = ChangeStep<PreviewedChange> & { readonly maySend: MaySend; readonly mustLeave: MustLeave };

@@ -4,7 +4,7 @@ import type { Tx } from "../../core/ports/store.ts";
 import type { Request } from "../../core/records/request.ts";
 import type { Deps } from "../deps.ts";
 
-/** In the transaction that records the end: nothing is marked that is not recorded, and nothing waits for it. */
+/** Runs in the transaction that records the end, so that only recorded changes are marked, and nothing waits for the mark. */
 export async function scheduleMark(deps: Pick<Deps, "systems" | "clock">, tx: Tx, { id }: Request): Promise<void> {
   if (deps.systems.marks().length === 0) return;
   await tx.jobs.put({ id: `mark:${id}`, kind: "mark", request: id, dueAt: deps.clock.now() });

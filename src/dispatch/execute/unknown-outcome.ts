@@ -84,7 +84,7 @@ async function readWithRetries(
   }
 }
 
-/** What cannot be fenced is waited for until it must have ended, under a lease that lasts as long. */
+/** A write that can't be fenced is waited for until it must have ended, under a lease that lasts as long. */
 async function waitOut(
   acting: ExecutionContext,
   request: Request,
@@ -137,8 +137,8 @@ async function foundDone(
 }
 
 /**
- * Bumps the object's resourceVersion: the write sets the request annotation to a value that was never there. It names the
- * version that it stands on, since setting the same value twice would bump nothing.
+ * Bumps the object's resourceVersion by setting the request annotation to a new value. The value names the current
+ * version, because setting the same value twice would bump nothing.
  */
 export async function fence(
   cluster: Cluster,

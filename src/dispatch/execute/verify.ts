@@ -242,7 +242,7 @@ type Rollout = Extract<Goal, { kind: "rollout" }>;
 
 const isSet = (goal: Goal): goal is Rollout => goal.kind === "rollout" && goal.object.kind.kind === "StatefulSet";
 
-/** Also reports a pod that blocks the rollout for good. */
+/** Also reports a pod that blocks the rollout permanently. */
 async function watchStatefulSet(
   cluster: Cluster,
   goal: Rollout,

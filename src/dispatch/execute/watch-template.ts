@@ -14,7 +14,7 @@ export async function watchTemplate(cluster: Cluster, goal: StatusGoal, followin
   const name = textAt(goal.expected, "deployment");
   const written = await readDeployment(cluster, goal);
   if ("outcome" in written) return written.outcome;
-  // Not part of the plan: whoever scales the Deployment raises it, and must not void approvals.
+  // This is not part of the plan, because scaling the Deployment raises it, and that must not void approvals.
   const generation = numberAt(written.object, 0, "metadata", "generation");
   const outcome = await watchStatus(cluster, { ...goal, expected: { ...goal.expected, generation } }, following);
   if (outcome.kind !== "reached") return outcome;

@@ -42,7 +42,7 @@ export interface WriteInput {
   readonly requestId: string;
   readonly deadlineMs: number;
   readonly unstablePaths: readonly string[];
-  /** Asked after the object was read and right before the call is sent. */
+  /** Called after the object was read and right before the call is sent. */
   readonly checkBeforeSend: () => Promise<Refusal | "late" | null>;
 }
 
@@ -56,7 +56,7 @@ export async function writeChange(writing: WriteInput): Promise<WriteResult> {
   if (isRefusal(fresh)) return { kind: "refused", refusal: fresh };
   const isEvicted = isEviction(change.call);
   if (isEvicted && showsDone(change, fresh, writing.requestId)) return { kind: "gone" };
-  // Whatever else became of the pod, its uid says that it is the one.
+  // Whatever else changed in the pod, its uid shows that it is the approved one.
   const moved = isEvicted ? null : movedFrom(change, fresh);
   if (moved !== null) return { kind: "stale", says: moved };
   const forbids = await writing.checkBeforeSend();

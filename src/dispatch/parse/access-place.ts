@@ -17,8 +17,9 @@ interface TypedScope {
 }
 
 /**
- * Never returns an object, and returns `everything` if no scope was given. Whoever types a namespace's full name learns
- * that it exists, or nobody could request access. For a typo, only names that the requester may get are suggested.
+ * Never returns an object, and returns `everything` if no scope was given. A person who types a namespace's full name
+ * learns that it exists, or nobody could request access. For a typo, only names that the requester may get are
+ * suggested.
  */
 export async function findAccessScope(clusters: Clusters, wanted: TargetQuery): Promise<Target | Refusal> {
   if (wanted.text === undefined && wanted.namespace === null) return fromContext(clusters, wanted);

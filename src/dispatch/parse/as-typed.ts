@@ -15,12 +15,12 @@ export function asTypedParam({ params }: AnyAction): string | null {
   return Object.entries(params).find(([, { isAsTyped }]) => isAsTyped === true)?.[0] ?? null;
 }
 
-/** `--since 1h`, `for 2h` and `because …` are ours wherever they stand outside of quotes; a single dash is a minus. */
+/** `--since 1h`, `for 2h` and `because …` are flags anywhere outside of quotes. A single dash is a minus sign. */
 export function splitFlagsFromText(action: AnyAction, typed: string): FlagsAndText {
   const flags: string[] = [];
   let text = "";
   let quote = "";
-  // Where a target is meant, kubectl's `-n shop` is no minus.
+  // If a target is meant, kubectl's `-n shop` is not a minus sign.
   const hasTarget = (): boolean =>
     Object.values(action.params).some(
       ({ target }) => target !== undefined && (target.afterName === undefined || nameAndTarget(text) !== null),
@@ -70,7 +70,7 @@ export function takesNext(action: AnyAction, flag: string): boolean {
   return "kind" in alone && alone.code === "missing-argument";
 }
 
-/** As a shell or Slack's own formatting needs them, around all of it. */
+/** Removes the quotes that a shell or Slack's formatting needs around the whole text. */
 export function withoutQuotes(text: string): string {
   const [, fenced] = /^```(.+)```$/s.exec(text) ?? [];
   if (fenced !== undefined && !fenced.includes("```")) return fenced.trim();

@@ -7,11 +7,11 @@ import { proseParam } from "./prose.ts";
 
 export interface FoundVerb {
   readonly action: AnyAction;
-  /** How many words name it, with what stands before it. */
+  /** How many words name the verb, including those before it. */
   readonly words: number;
 }
 
-/** Text in quotes, a code span with the punctuation after it, or any other word. `KEY=` may stand before the first two. */
+/** Matches quoted text, a code span with its trailing punctuation, or any other word. `KEY=` may precede the first two. */
 const piecePattern =
   /(?<key>[^\s=`"']+=)?(?:(?<quote>["']).*?\k<quote>(?![^ ,])\S*|(?<ticks>`{1,3})(?<code>[^`]+)\k<ticks>[.,;!]*(?<mark>\??)(?!\S))|\S+/g;
 
@@ -23,7 +23,7 @@ export function withoutCodeFormat(text: string, verb: FoundVerb | null): string 
   const before: string[] = [];
   let isReason = false;
   return text.replace(piecePattern, (piece: string, ...found: readonly unknown[]) => {
-    // As without backticks, nobody's --dry-run is lost in a reason.
+    // As without backticks, a --dry-run inside a reason is never lost.
     if (isReason) return piece === "`--dry-run`" ? "--dry-run" : piece;
     const role = roleOf(piece, before, verb);
     const plain = unformatted(piece, found.at(-1) as Groups, role);

@@ -8,11 +8,11 @@ interface More {
   readonly reason?: string | null;
   readonly dryRun?: boolean;
   readonly share?: boolean;
-  /** For targets that do not say it themselves. */
+  /** The default for targets that name no place. */
   readonly place?: { readonly cluster: string | null; readonly namespace: string | null };
 }
 
-/** The command as a person would type it; what a choice or a button stands for. */
+/** Formats the command as a person would type it, for a choice or a button. */
 export function commandText(action: AnyAction, typed: Readonly<Record<string, string>>, more: More = {}): string {
   const words = [verbWord(action.name)];
   for (const [key, param] of Object.entries(action.params)) {
@@ -55,7 +55,7 @@ export function endOf({ params }: AnyAction, text: string): string | null {
   return Object.entries(params).find(([, { target }]) => target?.endsText === text)?.[0] ?? null;
 }
 
-/** So that it is read as the same text again. */
+/** Quotes the text, so that it is parsed as the same text again. */
 export function inQuotes(text: string): string {
   const quote = ['"', "'", "`"].find((one) => !text.includes(one)) ?? "";
   return `${quote}${text}${quote}`;

@@ -5,11 +5,11 @@ import { flagOf, switches, unsupportedFlags, verbOf } from "./dataos-ctl-syntax.
 
 interface Line {
   readonly words: readonly string[];
-  /** As typed, with the value; null for a switch. */
+  /** The flags as typed, each with its value, or null for a switch. */
   readonly flags: readonly (readonly [flag: string, value: string | null])[];
 }
 
-/** Other commands stay as they are. Flags may stand before the verb. */
+/** Other commands are returned unchanged. Flags may precede the verb. */
 export function fromDataosCtl(all: readonly string[]): readonly string[] | Refusal {
   if (!/^(\.\/)?dataos(-ctl)?$/i.test(all[0] ?? "")) return all;
   const because = all.findIndex((word) => word.toLowerCase() === "because");

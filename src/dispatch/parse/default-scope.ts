@@ -51,7 +51,7 @@ export async function withThreadRequest(
   const key = params.find(([, { usage }]) => usage === "REQUEST")?.[0];
   if (key === undefined) return parsed;
   const word = parsed.typed[key];
-  // In `cancel because it is wrong`, the first word of the reason stands where the id would.
+  // In `cancel because it is wrong`, the first word of the reason is in the id's position.
   const rest = word?.toLowerCase() === "because" ? params.find(([, { place }]) => place === "rest")?.[0] : undefined;
   if (word !== undefined && rest === undefined) return parsed;
   const [request] = await store.requests.list({ cardChannel: channelId, cardTs: threadTs, limit: 1 });

@@ -9,7 +9,7 @@ import { plainText } from "./tokens.ts";
 interface FlagFix {
   /** At most one. */
   readonly mended: readonly Parsed[];
-  /** What is said before the command. */
+  /** The text before the command. */
   readonly lead: string;
   readonly verb: string | null;
 }
@@ -27,7 +27,7 @@ export function withFlagFixed(text: string, wrong: WrongFlag | undefined, verbs:
   if (meant !== null) return { mended: replacing(1), lead: "Type", verb };
   // The next word may have been its value.
   const without = [...replacing(1), ...(/^[^-]/.test(words[at + 1] ?? "") ? replacing(2) : [])].slice(0, 1);
-  // The flag may have said “only these” or “not yet”: without it, nothing is offered that takes effect.
+  // The flag may have meant “only these” or “not yet”, so no command that takes effect is offered without it.
   const harmless = without
     .filter(({ action }) => action.kind !== "own")
     .map((one) => ({ ...one, dryRun: one.action.kind === "change" }));

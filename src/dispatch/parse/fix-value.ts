@@ -34,7 +34,7 @@ export function withValues(parsed: Parsed, values: Values): readonly Parsed[] {
   return [said];
 }
 
-/** Each refusal names its value in quotes. In its place stands each guess of the hint, else a word in capitals. */
+/** Each refusal names its value in quotes. That value is replaced by each guess of the hint, or else by a word in capitals. */
 export function withValueFixed(parsed: Parsed, { message, hint }: Refusal): readonly Parsed[] {
   const value = /“([^”]+)”/u.exec(message)?.[1];
   // A step's words are the runbook's.
@@ -52,7 +52,7 @@ export function withValueFixed(parsed: Parsed, { message, hint }: Refusal): read
   return guesses.flatMap((guess) => withValues(parsed, { [one.key]: `${one.before}${guess}${one.after}` }));
 }
 
-/** Wherever it stands as a part of its own: `web` in `web=acme/web:2` is only the first, as the second is part of an image. */
+/** Matches only a whole part: in `web=acme/web:2` only the first `web` counts, because the second is part of an image. */
 function around(text: string, value: string): readonly { readonly before: string; readonly after: string }[] {
   const pieces = text.length > maxSuggestionLength ? [] : text.split(value);
   const all = pieces.slice(1).map((_, at) => ({

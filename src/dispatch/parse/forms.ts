@@ -65,7 +65,7 @@ export function manifestForm(deps: Pick<Deps, "clusters">, parsed: Parsed, conte
 /** Nobody reads more rows before deciding. The choice applies to all conflicts. */
 const maxConflicts = 30;
 
-/** In place of the form that was submitted, with what it said. */
+/** Replaces the submitted form, and keeps its values. */
 export function conflictForm(
   { action, typed, reason, dryRun, share }: Parsed,
   conflicts: readonly FieldConflict[],

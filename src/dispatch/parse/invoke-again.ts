@@ -12,7 +12,7 @@ import { readTarget } from "./target.ts";
 
 export interface Invoked {
   readonly action: AnyAction;
-  /** What the action's own params read; typed by them, opaque here. */
+  /** The arguments as the action's own params parsed them. Their types are opaque here. */
   readonly args: unknown;
   readonly invocation: Invocation;
   /** Resolved targets by parameter. */

@@ -36,7 +36,7 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
     const wanted = {
       verb: parsed.action.name,
       text: typed[key],
-      // Of a verb that has the flag itself, as it was typed.
+      // For a verb that has the flag itself, keep it as typed.
       cluster: parsed.cluster ?? parsed.typed.cluster ?? null,
       namespace: parsed.namespace,
       spec: param.target,
@@ -55,7 +55,7 @@ export async function invoke(clusters: Clusters, parsed: Parsed, context: Defaul
   }
   const done = readInvocation(parsed.action, typed, targets);
   if (!isRefusal(done)) return done;
-  // What was typed stays as it was; of what the place gave, only the target is said.
+  // Typed arguments stay unchanged. Of the channel's defaults, only the target is added.
   const given = Object.entries(typed).filter(([key]) => Object.hasOwn(targets, key));
   const whole = { ...said(), typed: { ...Object.fromEntries(given), ...parsed.typed } };
   if (done.code !== "missing-argument") return withWholeCommand(whole, done);

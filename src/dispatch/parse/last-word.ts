@@ -9,7 +9,7 @@ import { withoutQuotes } from "./as-typed.ts";
 import { endOf } from "./command-text.ts";
 import { nameAndTarget } from "./name-and-target.ts";
 
-/** Parameter → text. What stands in quotes is no target. A last word keeps its backticks, since it may be text. */
+/** Returns parameter → text. Quoted text is never a target. A last word keeps its backticks, because it may be text. */
 export function splitLastWord(action: AnyAction, key: string, said: string): Readonly<Record<string, string>> {
   const after = Object.entries(action.params).find(([, { target }]) => target?.afterName === key)?.[0];
   const both = after === undefined ? null : nameAndTarget(said);

@@ -20,7 +20,7 @@ import { hasValidArgs } from "./positional-args.ts";
 import { plainText } from "./tokens.ts";
 
 export interface Typed {
-  /** As Slack sent it. */
+  /** The text as Slack sent it. */
   readonly text: string;
   readonly parsed: Parsed | Refusal;
   readonly verbs: Verbs;
@@ -75,7 +75,7 @@ const usage = (verb: string): string => `Usage: \`/ops help ${verbWord(verb)}\``
 
 const wholeText = (said: Parsed): string => commandText(said.action, said.typed, { ...said, place: said });
 
-/** Nobody is told to type what is refused next. A word in capitals stands for whatever is right there. */
+/** Never suggests a command that would be refused next. A word in capitals is a placeholder for any valid value. */
 function isTypable({ action, typed }: Parsed): boolean {
   const params = Object.entries(action.params).filter(([key]) => !isPlaceholder(typed[key] ?? ""));
   return hasValidArgs({ ...action, params: Object.fromEntries(params) }, typed);

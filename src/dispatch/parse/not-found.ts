@@ -12,7 +12,7 @@ import { isPodKind } from "./kind-names.ts";
 import type { TargetParts } from "./target.ts";
 import { shownNamespaces, shownObjects, type TargetQuery } from "./target-query.ts";
 
-/** So many choices fit a menu that somebody reads. */
+/** This many choices fit a readable menu. */
 const maxChoices = 20;
 const maxSuggestions = 5;
 
@@ -65,13 +65,13 @@ export function ambiguous(wanted: TargetQuery, what: string, all: readonly Objec
   );
 }
 
-/** As people type them: `cronjobs`, not `cronjobs.batch`. */
+/** Formats kinds as people type them: `cronjobs`, not `cronjobs.batch`. */
 const kindsOf = ({ spec }: TargetQuery): string =>
   [...new Set([...spec.kinds, ...(takesRollouts(spec) ? [rolloutResource] : [])])].map(withoutGroup).join(", ");
 
 const withoutGroup = (resource: string): string => resource.split(".")[0] ?? resource;
 
-/** Of the right name, and a kind that the verb does not work on. */
+/** Refuses an object that has the right name, but a kind that the verb does not work on. */
 function notOfKind(wanted: TargetQuery, object: ObjectRef): Refusal {
   return refuse(
     "wrong-kind",

@@ -69,8 +69,8 @@ function parseAsTyped(text: string, verbs: Verbs): Parsed | Refusal | null {
 }
 
 /**
- * What stands before the verb where a command is copied from: a prompt, the slash command within a mention, kubectl. Nothing at all
- * is `help`.
+ * Removes what precedes the verb in a copied command: a prompt, the slash command within a mention, or kubectl. Empty
+ * text means `help`.
  */
 export function withoutProgram(words: readonly string[]): readonly string[] {
   const rest = /^(\$|\/[a-z0-9_-]+)$/i.test(words[0] ?? "") ? words.slice(1) : words;
@@ -99,7 +99,7 @@ function wholeCommand(action: AnyAction | undefined, words: readonly string[]): 
   const said = action === undefined ? null : parseArguments(action, words);
   if (said === null || isRefusal(said) || !hasValidArgs(said.action, said.typed)) return null;
   const text = commandText(said.action, said.typed, { ...said, place: said });
-  // What holds a quote of its own can't be typed again as it is.
+  // A value that contains a quote can't be typed again unchanged.
   return isRefusal(tokenize(text)) ? null : text;
 }
 
@@ -117,7 +117,7 @@ function verbCalled(text: string, verbs: Verbs): AnyAction | undefined {
   return verbs.get(text) ?? (short?.system === system || short?.asks?.includes(system) === true ? short : undefined);
 }
 
-/** What follows `because` is the reason, but a flag of the verb is a flag wherever it stands: nobody's --dry-run is lost. */
+/** The text after `because` is the reason, but the verb's flags count anywhere, so that a --dry-run is never lost. */
 export function parseArguments(action: AnyAction, words: readonly string[]): Parsed | Refusal {
   const because = action.kind === "change" ? words.findIndex((word) => word.toLowerCase() === "because") : -1;
   const flags = readFlags(action, because === -1 ? words : words.slice(0, because), "strict");

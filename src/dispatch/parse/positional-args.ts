@@ -54,7 +54,7 @@ function addToList({ params }: AnyAction, typed: Record<string, string>, words: 
   return true;
 }
 
-/** In the kind of quotes that the value does not close. */
+/** Quotes the value with the kind of quote that it does not contain. */
 function quotedPair(word: string): string {
   const [, key, value = ""] = /^([^= ]+=)(.*)$/s.exec(word) ?? [];
   if (key === undefined || !/[ "'`]/.test(value)) return word;
@@ -72,8 +72,8 @@ function inOrder({ params }: AnyAction, words: string[]): string[] {
 }
 
 /**
- * In `on shop for 2h`, the value after a parameter's keyword belongs to it, wherever it stands. Without the keyword,
- * values are assigned in order. A target is taken last, as it may be two words.
+ * In `on shop for 2h`, the value after a parameter's keyword belongs to that parameter, in any position. Without the
+ * keyword, values are assigned in order. A target is taken last, because it may be two words.
  */
 function takeSaid(action: AnyAction, typed: Record<string, string>, words: readonly string[]): string[] {
   const left = [...words];
@@ -83,7 +83,7 @@ function takeSaid(action: AnyAction, typed: Record<string, string>, words: reado
     if (at === -1 || at + 1 >= left.length || Object.hasOwn(typed, key)) continue;
     const rest = left.splice(at).slice(1);
     const word = param.place === "target" ? takeTarget(rest, 0) : rest.shift();
-    // In `watch shop for problems`, the keyword is only English.
+    // In `watch shop for problems`, the keyword is just an English word.
     const isOfList = word !== undefined && param.place === "flag" && isRefusal(param.read(word));
     if (word !== undefined && !(isOfList && addToList(action, typed, [word]))) typed[key] = word;
     left.push(...rest);

@@ -25,7 +25,7 @@ export const fillers: ReadonlySet<string> = new Set(
 const kinds: ReadonlySet<string> = new Set(
   "node pod deployment statefulset daemonset service ingress job cronjob".split(" "),
 );
-/** What is said about the target, not its name. */
+/** Words that describe the target's state, and are not its name. */
 export const states: ReadonlySet<string> = new Set(
   "broken failing down slow crashing crashlooping restarting dead red stuck unhealthy unavailable unreachable pending not not-ready work working start starting run running respond responding answer answering fail crash restart throwing returning giving getting having being wrong up ok okay healthy happening".split(
     " ",
@@ -62,7 +62,7 @@ export function questionAsCommand(words: readonly string[]): readonly string[] {
     : words;
 }
 
-/** As it was typed: names may hold capitals where people paste them. */
+/** Returns the words as typed, because pasted names may hold capitals. */
 function targetIn(rest: readonly string[], said: readonly string[]): readonly string[] {
   const until = rest.findIndex((word) => states.has(word));
   const left = rest.slice(0, until === -1 ? undefined : until).filter((word) => word !== "" && !fillers.has(word));

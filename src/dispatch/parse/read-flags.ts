@@ -55,7 +55,7 @@ export function readFlags(
     const match = flagPattern.exec(word);
     const isText = match === null || (unknown === "known-only" && match[1] === undefined);
     const spec = isText ? null : specOf(action, match);
-    // Also after `because`: nobody must think that a change undoes itself when it does not.
+    // This also applies after `because`, so that nobody thinks that a change undoes itself when it does not.
     if (!isText && spec === null && action.kind === "change" && match[1]?.toLowerCase() === "undo-if-worse")
       return noUndoOfVerb(action);
     if (isText || (spec === null && unknown === "known-only")) {

@@ -25,7 +25,7 @@ export function timeInReason(reason: string): TimedReason | null {
   if (reason.length > maxLength) return null;
   if (isOnlyTimeOrCondition(reason)) return { cause: null, when: reason };
   const [, cause, when = ""] = lastClause.exec(reason) ?? [];
-  // “it crashes, but only when the cache is cold” goes on with the cause.
+  // “it crashes, but only when the cache is cold” continues the reason.
   const isWhen =
     isOnlyTimeOrCondition(when) && findTimes(when).every(({ kind }) => kind === "time" || /\bdo it\b/i.test(when));
   return cause !== undefined && isWhen && !/\b(?:every|each|at night|days|ends)\b/i.test(when) ? { cause, when } : null;

@@ -54,7 +54,7 @@ async function namespaceAlone(clusters: Clusters, wanted: TargetQuery): Promise<
   return (await findScope(clusters, wanted, none, candidates)) ?? { kind: "everything" };
 }
 
-/** null where there is none, another place is named, or the verb can't work on it. */
+/** Returns null if there is no incident, another place is named, or the verb can't work on its service. */
 async function ofIncident(clusters: Clusters, wanted: TargetQuery): Promise<Target | Refusal | null> {
   const { service: text } = wanted.context;
   if (text === undefined || wanted.cluster !== null || wanted.namespace !== null) return null;

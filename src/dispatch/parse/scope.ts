@@ -42,7 +42,7 @@ export const saysCluster = ({ text, spec, namespace }: TargetQuery): boolean =>
   spec.scope === "object-or-scope" &&
   (spec.endsText ?? spec.afterName) === undefined;
 
-/** The only one, or that of the channel. Of several the person picks one. */
+/** Returns the only cluster, or the channel's. If there are several, the person picks one. */
 export function theCluster({ commandWith }: TargetQuery, candidates: readonly ClusterInfo[]): Target | Refusal {
   const [only] = candidates;
   if (candidates.length === 1 && only !== undefined) return { kind: "cluster", cluster: only.name };

@@ -70,7 +70,7 @@ const pattern = new RegExp(
 /** No time is longer, and the search costs more with each word. */
 export const maxLength = 400;
 
-/** In their order. What stands in quotes, and the value of a flag, is none. */
+/** Returns the times in order. Quoted text and flag values are skipped. */
 export function findTimes(line: string): readonly Timed[] {
   const text = line.slice(0, maxLength);
   const open = text

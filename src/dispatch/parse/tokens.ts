@@ -87,7 +87,7 @@ function endOfWord(text: string, start: number): number | Refusal {
   return at;
 }
 
-/** A closing quote stands before a space, a comma or at the end; others are apostrophes. */
+/** A closing quote precedes a space, a comma or the end. Other quotes are apostrophes. */
 function closing(text: string, from: number, quote: string): number {
   for (let at = text.indexOf(quote, from); at !== -1; at = text.indexOf(quote, at + 1)) {
     if (at + 1 >= text.length || text[at + 1] === " " || text[at + 1] === ",") return at;

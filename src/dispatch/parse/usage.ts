@@ -17,7 +17,7 @@ export const commonFlags = {
   own: [],
 } as const satisfies Record<AnyAction["kind"], readonly { name: string; usage: string; summary: string }[]>;
 
-/** One word in capitals that stands for a value. */
+/** Returns one word in capitals as the placeholder for a value. */
 export function placeholderOf(key: string, param: Param<unknown> | undefined): string {
   return /^@?(?:N|[A-Z]{2,})$/.test(param?.usage ?? "") ? (param?.usage ?? "") : flagName(key).toUpperCase();
 }

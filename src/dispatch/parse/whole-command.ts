@@ -77,7 +77,7 @@ function wholeCommand(said: Incomplete, instead: Readonly<Record<string, string>
 
 const isNeeded = ({ optional, place }: Param<unknown>): boolean => !optional && place !== "document";
 
-/** What the verb's own examples have there. */
+/** Returns the value that the verb's own examples use there. */
 export function sampleOf(action: AnyAction, key: string): string | undefined {
   const alone = new Map([[action.name, action]]);
   for (const example of action.examples) {

@@ -55,7 +55,10 @@ function riskLines(before: Plan, after: Plan): readonly string[] {
   ];
 }
 
-/** What else is approved: when it starts, when it counts as done, what follows, and which rights are given for how long. */
+/**
+ * Lists the other approved facts: when it starts, when it counts as done, what follows, and which rights are given for
+ * how long.
+ */
 function otherLines(before: Plan, after: Plan): readonly string[] {
   const parts = (plan: Plan) => ({
     "when it starts": plan.notBefore ?? null,
@@ -79,7 +82,7 @@ export function planDrift(before: Plan, after: Plan): readonly string[] {
   return objectChanges(before.changes).flatMap((change) => {
     const again = now.get(nameOf(change));
     if (again === undefined) return [];
-    // Of a plan that was made before its objects were hidden, the values are not known to be harmless.
+    // If a plan was made before its objects were redacted, its values are not known to be harmless.
     const hides = change.shown !== undefined || again.shown !== undefined;
     const then = sidesOf({ ...change, shown: { before: change.before, after: again.before } });
     return fieldDifferences(then.before, then.after).map((one) =>

@@ -6,7 +6,7 @@ import type { CommandContext } from "../../core/verbs/context.ts";
 
 export interface PlanInput {
   readonly action: AnyAction;
-  /** As the action's own params read them, targets resolved. */
+  /** The arguments as the action's own params parsed them, with targets resolved. */
   readonly args: unknown;
   /** As it was typed. No edit goes through Helm without it. */
   readonly invocation?: Invocation;

@@ -122,7 +122,7 @@ function complete({ action, draft, changes, key, identities }: Parts): Plan {
     ...(draft.notBefore === undefined ? {} : { notBefore: draft.notBefore }),
     ...(draft.access === undefined ? {} : { access: draft.access }),
   };
-  // Whatever a manifest holds stands in the invocation and in the next stage too, beside the changes.
+  // A manifest's content appears in the invocation and in the next stage too, not only in the changes.
   const sensitive = takesDocument(action) || changes.some((change) => changeView(change).holdsSecrets);
   const notes = [...stayingNotes(changes), ...draft.notes];
   const lasting = [...riskFactsOf(withoutPodCounts(changes), draft.access), ...draft.risks];

@@ -34,8 +34,8 @@ export async function previewAll(
 }
 
 /**
- * What differs between two dry runs cannot be promised to anybody. An approved change always gets both. Any other gets
- * the second only where the server may write values of its own.
+ * A value that differs between two dry runs can't be promised. An approved change always gets both runs. Any other gets
+ * the second only if the server may write values of its own.
  */
 async function preview(previewing: Previewing, change: ObjectChange): Promise<PreviewedChange | Refusal> {
   const { clusters, isApproved } = previewing;
@@ -83,7 +83,7 @@ function unstableRefusal(change: ObjectChange, paths: readonly string[]): Refusa
   );
 }
 
-/** Where dry runs may differ, the value before stands in: such a path is neither shown nor part of the digest. */
+/** Where dry runs may differ, the earlier value is used, so such a path is neither shown nor part of the digest. */
 function withoutPaths(first: KubeObject, second: KubeObject, before: KubeObject | null): KubeObject {
   const kept: Record<string, KubeObject[string]> = {};
   for (const [key, value] of Object.entries(first)) {

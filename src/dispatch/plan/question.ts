@@ -101,7 +101,7 @@ export async function questionAbout(
   });
 }
 
-/** What `questionAbout` would ask about an undo if it were typed, as steps of the question about its change. */
+/** Returns the questions that a typed undo would get, as steps of the question about its change. */
 export function undoQuestions(deps: Omit<QuestionDeps, "people">, undo: Verb, plan: Plan): readonly StepQuestion[] {
   const { verb, args } = undo.invocation;
   const where = whereOf(deps);

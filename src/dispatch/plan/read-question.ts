@@ -10,7 +10,7 @@ import { placesOf } from "../../kubernetes/live/places.ts";
 import type { Invoked } from "../parse/invoke.ts";
 import { base, known, type QuestionContext, type QuestionDeps } from "./question.ts";
 
-/** `looked`: what the verb itself says that it looks at; null where its targets and flags say it. */
+/** `looked` is what the verb itself declares that it reads. It is null if its targets and flags show that. */
 export function questionOfRead(
   clusters: Clusters,
   invoked: Invoked,
@@ -38,7 +38,7 @@ function systemPlaces(clusters: Clusters, { system, cluster, of }: SystemPlace):
   return [inSystem(system, { cluster: cluster ?? "", environment })];
 }
 
-/** What is looked at there may be about anything in the cluster. */
+/** A read in that system may be about anything in the cluster. */
 export function inSystem(system: string, { cluster, environment }: Pick<Place, "cluster" | "environment">): Place {
   return { cluster, environment, namespace: null, kind: system, name: "", labels: {}, system };
 }

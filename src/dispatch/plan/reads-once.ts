@@ -6,7 +6,7 @@ import type { Cluster, KubeList } from "../../core/ports/clusters.ts";
 import type { Ports } from "../../core/ports/index.ts";
 import { isRefusal, type Refusal } from "../../core/refusal.ts";
 
-/** For one caller and one planning. Whoever must see the present reads through the ports that were given. */
+/** Create one for each caller and planning. Code that needs fresh data reads through the original ports. */
 export class ReadsOnce {
   readonly #objects = new Map<string, Promise<KubeObject | null | Refusal>>();
   readonly #lists = new Map<string, Promise<KubeList | Refusal>>();

@@ -17,7 +17,7 @@ import { merged } from "../../kubernetes/three-way-merge.ts";
 
 interface Found {
   readonly name: string;
-  /** Those of its revisions. */
+  /** The images of its revisions. */
   readonly images: readonly string[];
   readonly lines: readonly string[];
 }

@@ -74,7 +74,7 @@ async function placesOfKind(
 
 export interface SimulationTarget {
   readonly person: Person;
-  /** What a verb would change or look at. */
+  /** The places that a verb would change or read. */
   readonly places: PlacesFor;
 }
 
@@ -115,7 +115,7 @@ async function whoGains(
 
 type PlacesFor = (operation: "update" | "delete") => readonly Place[];
 
-/** Reads the object once, with the requester's own rights. What they may not see counts as unknown. */
+/** Reads the object once, with the requester's own rights. Anything that they may not see counts as unknown. */
 export async function placesSeen(clusters: Clusters, target: Target): Promise<PlacesFor> {
   const places = placesOf(clusters, target);
   const live = target.kind === "object" ? await readLive(clusters, target.object) : null;

@@ -93,7 +93,7 @@ function systemNamed({ asks = [] }: SimulatedVerb, { args, places }: QuestionInp
   return isWide ? asks.find((name) => name === args.system) : undefined;
 }
 
-/** A target, or kubectl's --cluster and --namespace. What is about the bot itself, such as `halt`, has neither. */
+/** Whether it has a target, or kubectl's --cluster and --namespace. A verb about the bot itself, such as `halt`, has neither. */
 function hasPlace({ params }: Pick<SimulatedVerb, "params">): boolean {
   return Object.entries(params).some(([key, { place }]) => place === "target" || key === "cluster");
 }
@@ -103,7 +103,7 @@ function looked({ operation: _, replicas: __, ...place }: Place): Place {
   return place.name === "" ? place : { ...place, labels: {}, labelsKnown: false };
 }
 
-/** As a command is stored: `on production:shop/`. */
+/** Formats the scope as a command stores it: `on production:shop/`. */
 function scopeArg([place]: readonly Place[]): Question["args"] {
   if (place === undefined || place.name !== "") return {};
   return { on: `${place.cluster}:${place.namespace === null ? "" : `${place.namespace}/`}` };

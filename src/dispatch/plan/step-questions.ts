@@ -22,7 +22,7 @@ export function stepQuestions(procedure: RunbookChange): readonly StepQuestion[]
       ...temporary(role === "finally" ? (back ?? first) : first),
     }));
   });
-  // Rules about starting a runbook hold for a schedule that starts it.
+  // Rules about starting a runbook also apply to a schedule that starts it.
   if (runbook !== null) {
     const risks = [...new Set(all.flatMap((one) => one.risks))];
     const newRisks = [...new Set(all.flatMap((one) => one.newRisks ?? one.risks))];

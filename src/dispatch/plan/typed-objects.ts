@@ -37,7 +37,7 @@ export async function typedObjectsOf(
   return typedObjects.length === 0 ? {} : { typedObjects };
 }
 
-/** A rule about a Deployment's name or labels also holds for the Rollout that has taken over its pods. */
+/** A rule about a Deployment's name or labels also applies to the Rollout that has taken over its pods. */
 async function deploymentsBehind(
   clusters: Clusters,
   changes: Plan["changes"],

@@ -34,7 +34,7 @@ function withObjectsShown(plan: Plan, clusters: Clusters): Plan {
     const isSame = before === change.before && after === change.after;
     return isSame ? change : { ...change, shown: { before: objectOf(before), after: objectOf(after) } };
   });
-  // Copies of other manifests are no secret: such a plan keeps its command after its end, and can be taken back.
+  // Copies of other manifests are not secret, so such a plan keeps its command after its end, and can be undone.
   const isSensitive = objects.some((change) => isSecret(change.object.kind)) || secretValuesIn(all).length > 0;
   return { ...plan, changes, sensitive: plan.sensitive || isSensitive };
 }

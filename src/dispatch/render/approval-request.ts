@@ -34,7 +34,7 @@ function formatWhyAsked({ ring, why }: Escalation): string {
   }
 }
 
-/** In the approvals channel itself, when there is nobody else to escalate to: nobody is mentioned. */
+/** Posted in the approvals channel if there is nobody else to escalate to. It mentions nobody. */
 export function unansweredMessage(request: Request, linkTo: LinkTo): Message {
   const link = linkTo(request.card);
   const says = `Nobody has answered yet: ${request.plan.title} (${request.id}) still needs ${request.says}.`;

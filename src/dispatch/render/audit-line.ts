@@ -13,7 +13,7 @@ export function auditLine(record: AuditRecord): Message {
     return notice("lock", [
       `#${record.seq} ${record.code} · private incident ${textAt(record.details, "incident")}`.trim(),
     ]);
-  // A request's other lines stand in the thread of its first, which names it.
+  // A request's other lines are in the thread of its first line, which names it.
   const opens = record.code === "request.created";
   return message(`#${record.seq} ${record.code}${about}`, [
     {

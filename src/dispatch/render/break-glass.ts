@@ -23,7 +23,7 @@ export function offerMessage(request: Request, missing: string): Message {
   ]);
 }
 
-/** The alarm: who, what, why, how dangerous, and how to stop it. The same for everybody who is told. */
+/** Renders the alarm: who, what, why, how dangerous, and how to stop it. Every recipient gets the same text. */
 export function alarmMessage(request: Request, review: Review, untold: readonly string[]): Message {
   const glass = activeBreakGlassUse(request);
   const skipped = glass?.skipped ?? "its approvals";

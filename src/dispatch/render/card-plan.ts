@@ -20,7 +20,7 @@ import { sentence } from "../../core/verbs/command-text.ts";
 import { type FieldDifference, fieldDifferences } from "../../kubernetes/diff.ts";
 import { sidesOf } from "../../kubernetes/omitted-zeros.ts";
 
-/** So many differences are read on a phone; more are counted. */
+/** This many differences fit a phone. Further ones are only counted. */
 const linesShown = 8;
 const objectsShown = 5;
 
@@ -40,7 +40,7 @@ export function cardChangeParts(plan: Plan): readonly Piece[] {
     ...linesParts(others.filter((one) => one.kind === "lines")),
     ...others.flatMap((one) => (one.kind === "parts" ? one.parts : [])),
     ...highlightParts(plan),
-    // Of a setting they say when it takes effect; what they say of objects stands in the form.
+    // For a setting, the notes say when it takes effect. Notes about objects are shown in the form.
     ...(objects.length > 0 ? [] : plan.notes.map((note) => ({ kind: "small", text: sentence(note) }) as const)),
   ];
 }
@@ -61,7 +61,7 @@ export function canaryParts({ end }: Plan): readonly Piece[] {
   return end?.canary === undefined ? [] : canaryTerms(end.canary).map((line) => ({ kind: "text", text: [line] }));
 }
 
-/** A risk that was there before is folded away, unless a rule matched it. The new ones come first. */
+/** A risk that was there before is folded, unless a rule matched it. New risks come first. */
 export function sortRisks({ risks }: Plan, isMatched: IsMatched): Readonly<Record<"open" | "folded", RiskFact[]>> {
   const known = risks.filter(({ isKnown }) => isKnown === true);
   const matched = known.filter(isMatched).map((risk) => ({ ...risk, says: `Not new: ${risk.says}` }));
@@ -121,7 +121,7 @@ const indented = (line: string): string => `  ${line}`;
 function differencesOf(change: PreviewedChange): readonly string[] {
   if (change.operation !== "update") return [];
   const { before, after } = sidesOf(change);
-  // What is said about the object comes after what it does.
+  // Facts about the object come after what the change does.
   const fields = fieldDifferences(before, after).filter(({ path }) => !bookkeeping.test(path));
   return fields
     .toSorted((a, b) => Number(isNote(a)) - Number(isNote(b)))
@@ -151,7 +151,7 @@ function shortPath(path: string, object: string): string {
   return container === object ? field : `${container} ${field}`;
 }
 
-/** The same repository is said once, without its registry: checkout:v2 → v3. */
+/** Names a shared repository once, without its registry: checkout:v2 → v3. */
 function shortImages(was: string, is: string): readonly [string, string] {
   const [, repository = "", tag] = /^(.*\/)?([^/:@]+[:@].+)$/.exec(was) ?? [];
   if (tag === undefined || !is.startsWith(repository)) return [was, is];

@@ -83,7 +83,7 @@ function needsDiff({ state, postedAt, moves, diffInForm, undoes, plan }: Request
   return isFirst && diffInForm !== true && undoes === undefined && !isWholeOnCard(plan);
 }
 
-/** While it waits, the approver reads who, why and what first, and who is waited for beside the buttons. */
+/** While the request waits, the card shows who, why and what first, and the missing approvers next to the buttons. */
 function openParts(facts: CardFacts): readonly Part[] {
   const { request } = facts;
   const { plan } = request;
@@ -117,7 +117,7 @@ function openParts(facts: CardFacts): readonly Part[] {
   ];
 }
 
-/** Nobody decides any more, so the risks that stay are left to `request`. Of access, only its end is news. */
+/** Nobody decides any more, so the remaining risks are left to `request`. For access, only its end is shown. */
 function finishedParts(facts: CardFacts): readonly Part[] {
   const { request } = facts;
   const { plan } = request;
@@ -202,7 +202,7 @@ function stateText({ request, standing, progress }: CardFacts): Text {
   if (denial !== null) return denial;
   const state = stateOf(request).replace(/^(?:is|was) /, "");
   const words: Text = [bold(sentence(state)), ...plannedStartText(request)];
-  // While it goes on, the bar says how far it is.
+  // While it runs, the bar shows its progress.
   const isTold = request.says === "" || (progress !== null && progressParts(request, progress).length > 0);
   if (isTold) return words;
   // "Cancelled by ben" says that it was cancelled.
@@ -222,7 +222,7 @@ function withoutCalled(missing: string, request: Request): string {
   return needed !== undefined && isSame ? needed : missing;
 }
 
-/** What an approval takes beyond the click, while approvals are asked for. */
+/** Shows what an approval needs in addition to the click, while approvals are open. */
 function demandParts({ requirement, state }: Request): readonly Part[] {
   const isAsked = state === "planned" || state === "pending";
   const words = isAsked && requirement !== null ? formatApprovalDemands(requirement) : [];

@@ -6,7 +6,7 @@ import type { Request } from "../../core/records/request.ts";
 import type { IncidentBrief, Lookups } from "../../core/records/request-context.ts";
 import { visible } from "../../core/text/visible.ts";
 
-/** What the readers of one card or form may be shown. */
+/** The context that the readers of one card or form may see. */
 export interface ShownContext {
   readonly incident?: IncidentBrief | undefined;
   readonly finding?: ShownFinding | undefined;
@@ -67,7 +67,7 @@ function whoText(request: Request): Text {
   ];
 }
 
-/** Of a private incident, or one that has ended, only the id. */
+/** Shows only the id of a private or ended incident. */
 function incidentText({ incident: id }: Request, incident: IncidentBrief | undefined): Text {
   if (incident === undefined) return id === undefined ? [] : [`For incident ${id}`];
   const { severity, channelId, title } = incident;

@@ -12,7 +12,7 @@ export type LinkTo = (place: { readonly channelId: string; readonly ts: string |
 /** Further requests are only counted. This many fit in one message with room to spare. */
 const maxLines = 10;
 
-/** Those of a P0 or P1 come first. A single request is named in the notification. */
+/** Requests of a P0 or P1 incident come first. A single request is named in the notification. */
 export function digestMessage(requests: readonly Request[], linkTo: LinkTo): Message {
   const shown = requests.toSorted((a, b) => Number(isUrgent(b)) - Number(isUrgent(a))).slice(0, maxLines);
   const [first] = shown;
@@ -57,7 +57,7 @@ export function quietMessage(now: number): Message {
   ]);
 }
 
-/** The older message, when a newer one has come: what it listed stands there. */
+/** Replaces the older message when a newer one has been posted with its list. */
 export function movedMessage(): Message {
   return message("See the newer message below for what waits for you.", [
     { kind: "text", icon: "info", text: ["See the newer message below for what waits for you."] },

@@ -1,4 +1,4 @@
-// Words how a request stands or ended, each thing once, for its card and for the message to its requester.
+// Describes a request's state or outcome without repetition, for its card and for the message to its requester.
 
 import { sentenceText, stepParts } from "../../changes/render/request.ts";
 import { type Piece, type Text, time } from "../../core/messages/message.ts";
@@ -21,7 +21,7 @@ export function denialText(request: Request): Text | null {
   return each.length === 0 ? null : [`Denied by ${each.join(", and by ")}`];
 }
 
-/** What was read back, or why it ended. That an object is as written says no more than "verified". */
+/** Returns what was read back, or why it ended. "As written" is left out, because it adds nothing to "verified". */
 export function saysText({ state, says }: Request): Text {
   const news = state === "done" ? says.replaceAll(/\S+ is as written\. ?/g, "").trim() : says;
   return news === "" ? [] : sentenceText(news);
@@ -32,7 +32,7 @@ export function unusualStepParts(request: Request): readonly Piece[] {
   const { state, plan, execution } = request;
   const isPlain = ({ state, index, says }: StepRecord): boolean =>
     state === "written" && (plan.access !== undefined || plan.changes[index]?.kind === "object" || says === "");
-  // The commit's own steps say it all.
+  // The commit's own steps already show this.
   if (plan.changes.length === 1 && execution?.commit?.commit !== undefined) return [];
   return state === "done" && execution?.steps.every(isPlain) === true ? [] : stepParts(request);
 }

@@ -50,7 +50,7 @@ export function duplicateMessage(
   ]);
 }
 
-/** The same for a channel or a thread. It stays there and is never updated, so it says nothing of the state. */
+/** The same message for a channel or a thread. It is never updated, so it does not mention the state. */
 export function sharedRepeatMessage(
   first: Request,
   { isOwn, link }: { readonly isOwn: boolean; readonly link: string | null },

@@ -28,7 +28,7 @@ export interface FormFacts extends ShownContext {
   readonly isMatched: IsMatched;
 }
 
-/** Everything that the change does stands open. Only what stays as it is, and identifiers, are folded. */
+/** Everything that the change does is unfolded. Only unchanged fields and identifiers are folded. */
 export function formBody(request: Request, choice: "approve" | "deny", facts: FormFacts): Message {
   const { plan, requester } = request;
   const { open, folded } = sortRisks(plan, facts.isMatched);
@@ -75,7 +75,7 @@ function identifierParts({ plan, version }: Request): readonly Piece[] {
   ];
 }
 
-/** What an approval takes beyond the click is said before it is given; a denial takes nothing. */
+/** Shows what an approval needs in addition to the click, before it is given. A denial needs nothing. */
 function demandParts({ requirement }: Request, choice: "approve" | "deny"): readonly Piece[] {
   const words = requirement === null || choice === "deny" ? [] : formatApprovalDemands(requirement);
   return words.length === 0 ? [] : [{ kind: "text", icon: "info", text: sentence(words.join(" ")) }];

@@ -4,7 +4,7 @@ import { code, type Message, message, person } from "../../core/messages/message
 import type { Request } from "../../core/records/request.ts";
 import { visible } from "../../core/text/visible.ts";
 
-/** Of the newest vote. null if it has no note, or one that the requester knows. */
+/** Renders the note of the newest vote. Returns null if it has none, or the requester already knows it. */
 export function voteNoteMessage({ id, plan, requester, votes }: Request): Message | null {
   const vote = votes.at(-1);
   if (vote === undefined || vote.reason === null || vote.voter.userId === requester.userId) return null;

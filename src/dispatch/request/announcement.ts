@@ -1,4 +1,5 @@
-// Updates, once, the answer that told an incident's channel or a thread of a request, so that it does not wait for ever.
+// Updates, once, the answer that announced a request in an incident's channel or a thread, so that it does not show
+// "waiting" for ever.
 
 import type { RequestId } from "../../core/ids.ts";
 import { code, message } from "../../core/messages/message.ts";
@@ -9,7 +10,7 @@ import type { Deps } from "../deps.ts";
 
 const keyOf = (id: RequestId): string => `announce:${id}`;
 
-/** Answers bypass the outbox, so this tells it where the message stands. Its vote button works from now on. */
+/** Answers bypass the outbox, so this records where the message is. Its vote button works from now on. */
 export async function recordAnnouncement(deps: Deps, { channelId, ts }: CardOrigin, id: RequestId): Promise<void> {
   const { store, clock } = deps;
   const sent = { key: keyOf(id), channelId, ts, sentAt: clock.now() };

@@ -34,7 +34,7 @@ interface Situation {
   readonly candidates: readonly Candidate[];
 }
 
-/** A change that is requested elsewhere for the incident's service counts too. That would give a private incident away. */
+/** A change that is requested elsewhere for the incident's service counts too, unless that would reveal a private incident. */
 function isAboutService({ service, isPrivate }: Incident, { plan }: Request): boolean {
   if (service === null || isPrivate) return false;
   return changedObjects(plan.changes).some((object) => serviceText(object) === serviceText(service));
@@ -181,7 +181,7 @@ export async function remind(deps: Deps, request: Request, by: Person): Promise<
 /** More requests than this do not wait at once. The oldest of them would be reached by their escalation levels. */
 const maxWaiting = 500;
 
-/** In the transaction that stores the incident, so that a crash loses no call. */
+/** Runs in the transaction that stores the incident, so that a crash loses no call. */
 export async function callIfRaised(deps: Deps, tx: Tx, before: Incident | null, after: Incident): Promise<void> {
   if (!isUrgent(after) || (isUrgent(before) && before?.merged.length === after.merged.length)) return;
   for (const request of await tx.requests.list({ states: ["planned", "pending"], limit: maxWaiting })) {

@@ -3,7 +3,7 @@
 import { parseRequestId, type RequestId } from "../../core/ids.ts";
 import type { Request } from "../../core/records/request.ts";
 
-/** One living message per version: what was voted on is never edited into something else. */
+/** Each version has its own living message, so a card that was voted on is never edited into something else. */
 export function cardKey(request: Pick<Request, "id" | "version" | "moves" | "restoredAt">): string {
   const first = request.version === 1 ? `card:${request.id}` : `card:${request.id}:${request.version}`;
   const key = request.restoredAt === undefined ? first : `${first}:restored-${request.restoredAt}`;

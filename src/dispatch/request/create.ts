@@ -43,7 +43,7 @@ export interface NewRequest {
   readonly reason: string | null;
   readonly authors: readonly PersonRef[];
   readonly askedIn: Thread;
-  /** Of a step or a next stage: the incident of the request that it follows from. */
+  /** For a step or a next stage: the incident of the request that it follows from. */
   readonly incident?: string | undefined;
   readonly digestKey: string;
   /** The same for every retry of one delivery, so that a retry creates no request. */
@@ -53,11 +53,11 @@ export interface NewRequest {
   readonly isTyped?: true;
   /** Finds what a diagnosis says about it, for its card. */
   readonly findCause?: FindCause;
-  /** Asked in the transaction that stores the request: a refusal stores nothing. */
+  /** Called in the transaction that stores the request. If it refuses, nothing is stored. */
   readonly admits?: (tx: Tx) => Promise<Refusal | null>;
-  /** Of the undo that was approved with another request. */
+  /** Set for the undo that was approved with another request. */
   readonly undoes?: UndoneChange;
-  /** Of a step of a run. `claim` is false where the run has moved on: then nothing is asked. */
+  /** Set for a step of a run. If `claim` returns false, the run has moved on, and no request is made. */
   readonly step?: { readonly under: ParentRun; readonly claim: (tx: Tx, request: Request) => Promise<boolean> };
 }
 

@@ -39,7 +39,7 @@ export async function checkDeploymentNotRequested(requests: Reads, { plan }: Req
   );
 }
 
-/** Whoever triggered the deployment could have approved the runbook. */
+/** The person who triggered the deployment could have approved the runbook. */
 export function notAsStep(): Refusal {
   return refuse(
     "not-eligible",

@@ -19,7 +19,7 @@ import { questionOfRead } from "../plan/read-question.ts";
 
 const maxWorkloads = 5;
 const maxAlerts = 3;
-/** What waits for the person must be shown also while a cluster or Alertmanager hangs. */
+/** The requests that wait for the person must be shown even while a cluster or Alertmanager hangs. */
 const timeoutMs = 2_000;
 
 export async function brokenParts(handling: CommandDeps, person: Person): Promise<readonly Part[]> {
@@ -92,7 +92,7 @@ async function workloadRows(handling: CommandDeps, person: Person, cluster: stri
     });
 }
 
-/** A rollout that is under way is broken only if its pods are in trouble. */
+/** A running rollout counts as broken only if its pods are unhealthy. */
 function isBroken(row: WorkloadRow, overview: Overview): boolean {
   const { health } = row;
   if (health === "stuck" || health === "degraded") return true;

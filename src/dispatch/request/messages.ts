@@ -34,7 +34,7 @@ export function messagesOf(
     case "tell":
       return effect.whom.map(({ userId }) => threadNotification(request, userId, effect.says));
     case "ask": {
-      // Where there is nobody to name, the approvals channel itself is told.
+      // If there is nobody to name, the approvals channel itself is notified.
       const isAnybody = effect.mentioned.length + effect.named.length > 0;
       const asks = isAnybody ? approvalRequestMessage(request, effect) : unansweredMessage(request, deps.linkTo);
       const says = { ...asks, parts: [...asks.parts, ...buttonRow(isAnybody ? [reviewButton(request)] : [])] };
@@ -106,11 +106,11 @@ function card(request: Request, says: OutboxMessage["message"]): OutboxMessage {
   };
 }
 
-/** Where it was asked, its end is told too, unless that is the card's own channel. */
+/** Also reports the outcome where the request was made, unless that is the card's own channel. */
 function resultOf(deps: CardDeps, request: Request): readonly OutboxMessage[] {
   const { askedIn, card: posted } = request;
   if (askedIn.channelId === posted.channelId) return [];
-  // The card of its automatic undo stands there, and says more.
+  // The card of its automatic undo is posted there, and has more detail.
   if (request.state === "superseded" && ["requested", "held"].includes(request.autoUndo?.state ?? "")) return [];
   const to = whereAsked(request);
   const says = resultMessage(request, undoCommandOf(deps, request));

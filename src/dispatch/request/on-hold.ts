@@ -28,7 +28,7 @@ export function haltKindOf(halted: Json): HaltSetting {
   return textAt(halted, "of") === "agents" ? "agents-halted" : "halted";
 }
 
-/** Who halted, since when, why, and how it goes on; null where nothing is halted. */
+/** Describes who halted, since when, why, and how to resume. Returns null if nothing is halted. */
 export function formatHalt(halted: Json | null): string | null {
   if (!isJsonObject(halted)) return null;
   const { message, hint } = refusalOf(halted);
@@ -52,7 +52,7 @@ export async function haltNow({ store }: Halted, requester: Requester = {}): Pro
   return formatHalt(await haltFor(store, requester));
 }
 
-/** Whoever ends one halt is told that the other still holds. */
+/** A person who ends one halt is told that the other is still in force. */
 export async function otherHalt({ store }: Halted, ended: HaltSetting): Promise<string | null> {
   return formatHalt(await store.settings.get(ended === "halted" ? "agents-halted" : "halted"));
 }

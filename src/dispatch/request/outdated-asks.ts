@@ -6,7 +6,7 @@ import type { OutboxRow } from "../../core/records/outbox.ts";
 import { hasExpired } from "../../core/records/request.ts";
 import { minuteMs } from "../../core/time/duration.ts";
 
-/** Younger rows are sent without a look at their request. */
+/** Newer rows are sent without checking their request. */
 const freshForMs = minuteMs;
 
 export async function isOutdatedAsk(store: Pick<Store, "requests">, row: OutboxRow, now: number): Promise<boolean> {

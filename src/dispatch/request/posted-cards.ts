@@ -97,7 +97,7 @@ function passOver({ log }: Deps, { id }: Request): (error: unknown) => void {
   };
 }
 
-/** Once more where the card was posted anew meanwhile: what is recorded last is what was sent last. */
+/** Repeats if the card was posted again meanwhile, so that the last recorded message is the last one sent. */
 async function adopt(deps: Deps, request: Request): Promise<void> {
   const key = cardKey(request);
   for (let before: string | null = null; ; ) {

@@ -46,7 +46,10 @@ export function asProposed(request: Request, proposal: Proposing | undefined): R
   return { ...request, proposed: { count: 1, keys: proposal.key === null ? [] : [proposal.key] } };
 }
 
-/** In the transaction that would store `next`: the request that it repeats, with its new count. null: it may be stored. */
+/**
+ * Runs in the transaction that would store `next`. Returns the request that it repeats, with its new count, or null if
+ * it may be stored.
+ */
 export async function proposedBefore(
   deps: Deps,
   tx: Tx,
@@ -69,7 +72,10 @@ export async function proposedBefore(
   return counted;
 }
 
-/** A model words its reason anew each time, so reasons are not compared. A person's no stands for an hour: nobody is asked twice. */
+/**
+ * A model words its reason differently each time, so reasons are not compared. A denial lasts an hour, so that nobody
+ * is asked twice.
+ */
 async function repeated(requests: RequestReads, next: Request, limits: Limits): Promise<Request | null> {
   const object = proposalsOf(next.requester.userId);
   const open = await requests.list({

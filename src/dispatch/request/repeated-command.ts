@@ -43,7 +43,10 @@ export async function isStillMeant(requests: Reads, first: Request, next: Reques
   return next.createdAt - first.createdAt <= typedAgainMs && !(await isOvertaken(requests, first));
 }
 
-/** What the same delivery asked for before, while it waits for votes: an edited message means another change by now. */
+/**
+ * Returns the request that the same delivery made before, if it still waits for votes. An edited message now means
+ * another change.
+ */
 export async function waitingBy(requests: Reads, next: Request): Promise<RequestId | null> {
   const own = await requests.list({
     states: waitingStates,
@@ -62,7 +65,7 @@ async function isOvertaken(requests: Reads, first: Request): Promise<boolean> {
   return false;
 }
 
-/** What a person types is never their agent's request: other rules hold for it. */
+/** A person's typed command never equals their agent's request, because other rules apply to it. */
 function isSame(first: Request, next: Request): boolean {
   const statuses = (request: Request) => canonicalJson(objectsOf(request).map(({ before }) => mapAt(before, "status")));
   return (

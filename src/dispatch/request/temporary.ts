@@ -14,7 +14,7 @@ import type { Deps } from "../deps.ts";
 import { freezesKnown } from "../emergencies/known-freezes.ts";
 import { type Halted, haltKindOf } from "./on-hold.ts";
 
-/** What holds for everybody. */
+/** Renders the halts and freezes that apply to everybody. */
 export async function haltAndFreezeParts(deps: TemporaryView): Promise<readonly Part[]> {
   return [...(await haltsNow(deps)).map(haltPart), ...(await frozenNow(deps)).map(freezePart)];
 }
@@ -113,7 +113,7 @@ export async function delegationThings({
   });
 }
 
-/** What requests made in outside systems, for `temp`. One that does not answer is named in its place. */
+/** Lists what requests created in outside systems, for `temp`. A system that does not answer is named instead. */
 export async function effectThings(
   systems: readonly { readonly key: string; readonly effects: EffectSystem | null }[],
 ): Promise<readonly TemporaryThing[]> {

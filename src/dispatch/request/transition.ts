@@ -21,7 +21,7 @@ import { syncTemporaryChange } from "../temporary/record.ts";
 import { haltFor, haltKindOf } from "./on-hold.ts";
 
 export interface TransitionOptions {
-  /** Also looked up, besides those who voted. */
+  /** This user is looked up too, in addition to those who voted. */
   readonly byUserId?: string;
   /** The request as the caller has just read it. It only says whom to look up: the transaction reads it again. */
   readonly known?: Request;
@@ -60,7 +60,7 @@ export async function transition(
     if (isRefusal(stepped)) return stepped;
     if (stepped.effects.some((effect) => effect.kind === "card")) {
       const refreshed = deps.messages.refreshCard(deps, stepped.request, null);
-      // Whoever voted is answered by the record, and does not wait for what the card says of the others.
+      // The voter gets an answer from the record, and does not wait for the card's data about the others.
       if (options.byUserId === undefined) await refreshed;
       else refreshed.catch((error: unknown) => deps.log.warn("a card was not refreshed", { id, ...whyOf(error) }));
     }

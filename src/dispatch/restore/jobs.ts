@@ -5,7 +5,7 @@ import type { JobHandler, JobHandlers } from "../../core/ports/jobs.ts";
 import type { JobKind } from "../../core/ports/stored-jobs.ts";
 
 const goesOn: ReadonlySet<string> = new Set<JobKind>([
-  // They only take rights away, or keep a change from happening.
+  // These jobs only remove rights, or prevent a change.
   ...(["grant-end", "grant-warn", "stop-sync", "close-pull-request", "expire"] as const),
   // They write only to Slack and the store.
   ...(["remind", "look-over", "recount", "digest", "tell", "review", "freeze-over", "window", "report"] as const),

@@ -41,7 +41,7 @@ export function mayAskAgain(request: Request, now: number): boolean {
   if (requirement === null || execution !== null || isUnreadable === true || now >= expiresAt) return false;
   if (under !== undefined || undoes !== undefined) return false;
   if ((plan.notBefore ?? 0) > now) return true;
-  // What ends by itself leaves no trace of having run.
+  // A change that ends by itself leaves no trace of having run.
   if (plan.access !== undefined || plan.end !== undefined || isRepeatable(request)) return false;
   return plan.changes.length > 0 && plan.changes.every(({ kind }) => kind === "object" || kind === "setting");
 }

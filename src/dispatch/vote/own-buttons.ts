@@ -1,4 +1,4 @@
-// Tells the bot's own vote buttons from those that somebody made with its token, on the card and wherever else they stand.
+// Distinguishes the bot's own vote buttons from those forged with its token, on the card and in other messages.
 
 import { parseRequestId, type RequestId } from "../../core/ids.ts";
 import type { Message } from "../../core/messages/message.ts";
@@ -40,7 +40,7 @@ interface Pressed {
   readonly card: CardOrigin;
 }
 
-/** A message shows its buttons a moment before the store knows where it stands. */
+/** A message shows its buttons a moment before the store has recorded it. */
 const recordedWithinMs = [0, 100, 300, 600];
 
 /** Whether the bot itself showed this request there. A message must be on record; a private view must carry the token. */

@@ -66,7 +66,7 @@ export async function openVote(
   };
 }
 
-/** The card has the file with the whole diff, and Deny. Whoever has a copy of a private card may not be in its channel. */
+/** The card has the file with the whole diff, and Deny. A person with a copy of a private card may not be in its channel. */
 function withCardLink(body: Message, url: string | null, { directTo }: Request): Message {
   if (url === null || directTo !== undefined) return body;
   const text = ["“Deny” and the attached files are on ", { kind: "link", url, text: "its card" } as const, "."];
@@ -121,7 +121,7 @@ async function checkAwayFromCard(deps: Deps, { voter, request, token, card }: Wa
 const notPosted = ({ id }: Request): Refusal =>
   refuse("request-not-posted", `The card of ${id} is still being posted.`, "Try again in a moment.");
 
-/** A copy or a moved card shows its buttons a moment before the store knows where it stands. */
+/** A copy or a moved card shows its buttons a moment before the store has recorded it. */
 async function isStillPosted(
   { store }: Deps,
   request: Request,
@@ -176,7 +176,7 @@ export async function vote(deps: Deps, voter: Person, input: VoteInput, proof?: 
     if (voted.code !== "step-up-required" || proof !== undefined) return { kind: "refusal", refusal: voted };
     return signInOffered(deps, { voter, request, input, demands: await demandsOf(deps, request, voter) });
   }
-  // A denial that stops nothing is news to the voter.
+  // Tell the voter if their denial does not end the request.
   const closesForm = choice === "approve" || voted.state === "denied";
   return { kind: "message", message: thanks(voted, choice), audience: "asker", closesForm };
 }

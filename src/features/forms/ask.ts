@@ -8,10 +8,10 @@ import { type Asking, formFor } from "./form.ts";
 import { checksItsOwn } from "./questions.ts";
 import { valuesOf } from "./values.ts";
 
-/** What a button's value and a form's state can carry, with room to spare. */
+/** The length that a button's value and a form's state can carry, with room to spare. */
 const maxCommandLength = 1_500;
 
-/** null where the refusal stands. Runbooks, schedules and agents always get that. */
+/** Returns null if the refusal should be shown instead. Runbooks, schedules and agents always get the refusal. */
 export async function askForMissing(handling: CommandDeps, asking: Asking, refusal: Refusal): Promise<Reply | null> {
   return refusal.code === "missing-argument" ? ask(handling, asking, refusal) : null;
 }

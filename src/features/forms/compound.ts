@@ -14,7 +14,7 @@ interface Compound {
   readonly join: (values: FormValues) => string;
 }
 
-/** Without the words that begin the next part, so that no part can stand in for another. */
+/** Reads the names without the words that begin the next part, so that no part can pass for another. */
 const readNames = (text: string) =>
   /(^|\s)(for|because)(\s|$)/i.test(text)
     ? refuse("bad-argument", "This field takes only names.", "The length and the reason have their own fields.")

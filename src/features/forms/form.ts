@@ -80,8 +80,8 @@ async function presentCount({ deps }: CommandDeps, { person }: Asking, object: O
 }
 
 /**
- * The object that the typed name, the thread or the incident stands for. No option: the text is only a kind or a
- * namespace. null leaves the text as it is.
+ * Returns the object that the typed name, the thread or the incident refers to. There is no option if the text is only
+ * a kind or a namespace. null leaves the text unchanged.
  */
 async function targetOf(
   handling: CommandDeps,
@@ -153,7 +153,7 @@ async function fieldOf(handling: CommandDeps, filling: Filling, question: Questi
   }
 }
 
-/** A typed value that is no option stays as text, so that it is neither lost nor replaced. */
+/** A typed value that is not an option stays as text, so that it is neither lost nor replaced. */
 function withOptions(field: FormField, options: readonly FieldOption[]): FormField {
   const fits = options.some(({ value }) => field.initial === "" || value === field.initial);
   return fits ? { ...field, kind: "choice", options } : field;

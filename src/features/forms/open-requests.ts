@@ -17,7 +17,7 @@ import { Visibility } from "../../dispatch/privacy/visibility.ts";
 
 const limit = 100;
 
-/** The person's own come first. Those of others are what `approvals` would show them. */
+/** The person's own requests come first, then those of others that `approvals` would show them. */
 export async function requestOptions(
   handling: CommandDeps,
   person: Person,

@@ -138,7 +138,7 @@ interface Reader {
   readonly context: DefaultScope;
 }
 
-/** What `history` or `helm history` would show this person. Empty where it would be refused. */
+/** Returns the revisions that `history` or `helm history` would show this person. Empty if that would be refused. */
 export async function revisionOptions(
   handling: CommandDeps,
   { person, channelId, context }: Reader,

@@ -79,7 +79,7 @@ const aboutNames: readonly RefusalCode[] = [
   ...(["ambiguous-target", "wrong-kind", "missing-argument"] as const),
 ];
 
-/** A refusal of the whole command, such as a freeze, stands under the first field. */
+/** A refusal of the whole command, such as a freeze, is shown under the first field. */
 function fieldOf(
   { action }: Parsed,
   { submitted, values }: { readonly submitted: FormValues; readonly values: FormValues },

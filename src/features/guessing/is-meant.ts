@@ -1,4 +1,4 @@
-// Decides whether a line that begins with a verb is a phrase, or a command with a mistake whose refusal should stand.
+// Decides whether a line that begins with a verb is a phrase, or a mistyped command that should be refused.
 
 import type { Failed } from "../../dispatch/handling.ts";
 import { isQuestion } from "../../dispatch/inexact-text.ts";
@@ -37,7 +37,7 @@ export function isMeant({ text, typed, meant, isRefused }: Lines, { isExplained,
     const isSentence = Object.entries(typed.typed).some(
       ([key, value]) => typed.action.params[key]?.place === "rest" && value.includes(" "),
     );
-    // What else a question says is named as left out.
+    // The rest of a question is reported as left out.
     const { target = "" } = typed.typed;
     if (isQuestion(text) && !isRefused && (kept.includes(target) || beginsTime.test(target))) return true;
     // As a filter, an exception would find nothing.

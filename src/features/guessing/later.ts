@@ -1,4 +1,4 @@
-// Says what the bot can do about a command that is meant for later: schedule it, or nothing. Pure.
+// Explains what the bot can do with a command that is meant for later: schedule it, or nothing. Pure.
 
 import { dayMs } from "../../core/time/duration.ts";
 import { shownAt } from "../../core/time/zone.ts";

@@ -9,17 +9,17 @@ import { type KnownName, knownNames } from "./names/known-names.ts";
 import { nameKinds } from "./names/name.ts";
 import { type Known, maxPhraseLength } from "./phrases/understand.ts";
 
-/** Without a prompt or the slash command before it. */
+/** Returns the text without a leading prompt or slash command. */
 export const phraseOf = ({ input }: Failed): string => plainText(input.text).replace(/^(?:(?:\$|\/[\w-]+) +)+/, "");
 
-/** What is looked up once for a line, whichever way it is read. */
+/** The data that is looked up once for a line, however it is read. */
 export interface Line {
   readonly asker: Asker;
   readonly text: string;
   readonly known: Known;
 }
 
-/** null for what is no phrase of a member. */
+/** Returns null unless the text is a phrase typed by a member. */
 export async function lineOf(handling: CommandDeps, failed: Failed): Promise<Line | null> {
   const text = phraseOf(failed);
   const asker = text.length > maxPhraseLength ? null : await askerAt(handling, failed.input.origin);

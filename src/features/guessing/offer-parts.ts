@@ -8,7 +8,7 @@ import type { Here } from "./phrases/schedule-time.ts";
 import { choicesOf, leftOutNote } from "./reply.ts";
 
 export interface Offered {
-  /** For each part, the commands that it may stand for. */
+  /** For each part, the commands that it may mean. */
   readonly parts: readonly (readonly Wanted[])[];
   readonly leftOut: readonly string[];
   readonly notes: readonly string[];

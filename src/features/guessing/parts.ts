@@ -19,7 +19,7 @@ import { quoted } from "./reply.ts";
 
 /** More buttons do not fit a phone's screen. The others are named as left out. */
 const maxParts = 8;
-/** Of one name that fits several objects. */
+/** The limit for one name that fits several objects. */
 const maxWays = 3;
 
 /** A verb's free text, and the time of a schedule, are its own. */

@@ -1,4 +1,4 @@
-// Replies to text that is no exact command: runs the read that it stands for, or offers commands as buttons.
+// Replies to text that is not an exact command: runs the read that it means, or offers commands as buttons.
 
 import type { CommandInput, Reply } from "../../core/ports/surface.ts";
 import { type Choice, isRefusal, type Refusal } from "../../core/refusal.ts";

@@ -15,7 +15,7 @@ import { looksInexact, replyByNames } from "./names/reply.ts";
 export async function reread(handling: CommandDeps, failed: Failed): Promise<Reply | null> {
   const { input, parsed, code } = failed;
   if (!mayGuess(input) || input.isReread === true || input.document !== null) return null;
-  // A verb alone is no phrase: it opens its form, for which Slack gives three seconds.
+  // A verb alone is not a phrase. It opens its form, for which Slack allows three seconds.
   const isVerbAlone = !isRefusal(parsed) && input.text.trim().toLowerCase() === parsed.action.name;
   if (code !== null && (isVerbAlone || !aboutWords.test(code))) return replyByNames(handling, { ...failed, code });
   // Loaded only now, so that the start does not wait for the index of phrases.

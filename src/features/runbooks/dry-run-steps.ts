@@ -35,13 +35,13 @@ import { withUnknownSize } from "./unknown-size.ts";
 import { noteSuspensions, risksOnWay, type Way, type WayContext, wayOf, wayWithoutPlan } from "./way.ts";
 
 interface DryRunContext extends WayContext {
-  /** As the account. */
+  /** The context of the runbook's account. */
   readonly commandContext: CommandContext;
   readonly requester: Person;
   readonly runbook: string | undefined;
-  /** Of the steps before, in their order. */
+  /** The results of the earlier steps, in order. */
   readonly earlier: Seen[];
-  /** What these change, by full name, with the risks that they found there. */
+  /** The objects that the earlier steps change, by full name, with the risks found there. */
   readonly touched: Map<string, readonly RiskFact[]>;
 }
 
@@ -121,7 +121,7 @@ export function contextAhead({ approved: _, ...commandContext }: CommandContext)
 async function dryRunStep(context: DryRunContext, step: Step): Promise<Seen | Refusal> {
   const { work } = step;
   const { deps } = context.planner;
-  // A gate may be closed today. One that no waiting opens, such as a misspelt one, is refused before people approve.
+  // A gate may be closed today. A gate that will never open, such as a misspelt one, is refused before people approve.
   const closed = step.gate === undefined ? null : await checkGateOpen(deps, context.commandContext.person, step.gate);
   if (closed !== null && closed.code !== "gate-closed") return closed;
   if (work.kind === "command") return dryRunCommand(context, step, work.command);
@@ -177,7 +177,7 @@ async function dryRunRead(
   return unchanging(step, "", { step: stepTitle(step), verb, verbKind, args, places, risks: [] });
 }
 
-/** No server dry-runs an object for a namespace that an earlier step creates: the template stands for the result. */
+/** The server can't dry-run an object in a namespace that an earlier step creates, so the template serves as the result. */
 async function inNewNamespace(
   { touched, commandContext }: DryRunContext,
   { invoked, ports }: StepInvoked,
@@ -223,7 +223,7 @@ async function asTheyAre(
 
 async function dryRunUndo(context: DryRunContext, step: Step, done: Seen | undefined): Promise<Seen | Refusal> {
   const plan = done?.plan ?? null;
-  // Nothing to take back today; on another day it reaches as far as the step does.
+  // There is nothing to undo today. On another day the undo affects the same objects as the step.
   if (done?.step.asks?.verbKind === "change" && plan === null) {
     const { reach, risks, asks } = done.step;
     return { ...done, step: { ...step, reach, risks, asks, today: "" } };
@@ -250,7 +250,10 @@ async function dryRunUndo(context: DryRunContext, step: Step, done: Seen | undef
   return { ...changing(context, undone, { changes, risks }, invocation), way };
 }
 
-/** What only the undo's own verb knows, such as an autoscaler that takes over again. Most undos have no plan today. */
+/**
+ * Returns the risks that only the undo's own verb knows, such as an autoscaler that takes over again. Most undos have
+ * no plan today.
+ */
 async function risksToday({ planner, commandContext }: DryRunContext, undo: Invocation): Promise<readonly RiskFact[]> {
   const found = await invokeStep(
     planner,

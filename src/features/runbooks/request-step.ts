@@ -51,14 +51,14 @@ interface Planned extends StepInvoked {
   readonly incident: string | undefined;
 }
 
-/** What was to be taken away has gone by itself. */
+/** The object that was to be removed is already gone. */
 const gone: ReadonlySet<string> = new Set([
   "delete: no-such-target",
   "unsilence: no-such-target",
   "unfreeze: no-such-freeze",
 ]);
 
-/** `undone`: what the step that this one takes back has changed. */
+/** `undone` lists what was changed by the step that this one undoes. */
 export async function runChangeStep(at: StepContext, command: Command, undone?: StepChanges): Promise<StepMove> {
   const { handling, run, step, now } = at;
   const { deps } = handling;
@@ -185,8 +185,8 @@ async function beyondApproval(
     undone.replicas !== numberAt(scaled?.before, 0, "spec", "replicas")
   )
     return "Somebody has changed its replicas since the schedule set them.";
-  // A service must not stay down because putting back what was there has a lesser risk. The policy is asked all the same.
-  // The undo of a rollback always goes to a revision that was rolled back.
+  // A service must not stay down because restoring its earlier state has a minor risk. The policy is still asked. The
+  // undo of a rollback always goes to a revision that was rolled back.
   const risk = risks.find(
     ({ kind, level }) =>
       !step.risks.includes(kind) && (undone === undefined || (level === "high" && kind !== "bad-revision")),

@@ -7,7 +7,7 @@ import { objectChanges, type Plan } from "../../core/records/plan.ts";
 
 export const setsReplicas = ({ verb }: Pick<Plan, "verb">): boolean => verb === "scale" || verb === "resize";
 
-/** With the risks that it has if the workload is larger at its turn. */
+/** Adds the risks that the step has if the workload is larger when the step runs. */
 export function withUnknownSize(plan: Plan, touched: ReadonlyMap<string, unknown>): Plan {
   const [change] = objectChanges(plan.changes);
   // An upgrade may list no object, since the release has these replicas today.

@@ -46,14 +46,14 @@ export function githubHost(connection: Connection, as: "app" | "token"): Host {
   };
 }
 
-/** An App can read any public repository, and `permissions` says nothing about its token. */
+/** An App can read any public repository, and `permissions` does not describe its token. */
 async function isInstalled(connection: Connection, repository: Json): Promise<boolean> {
   for await (const one of new Calls(connection, "/installation").each("/repositories", { key: "repositories" }))
     if (at(one, "id") === at(repository, "id")) return true;
   return false;
 }
 
-/** Only the last call changes the repository. It is no fast-forward, and is refused, if the branch has moved. */
+/** Only the last call changes the repository. If the branch has moved, that call is not a fast-forward, and is refused. */
 async function commit(calls: Calls, wanted: CheckedCommit): Promise<HostAnswer<CommitInfo>> {
   const { branch, parent, message } = wanted;
   const store = async (path: string, body: Json): Promise<Json> => {

@@ -10,11 +10,11 @@ export interface Protection {
   readonly hasMergeQueue: boolean;
   /** What a merge needs besides its checks. */
   readonly mergeObstacle: string | null;
-  /** That the rules allow, by preference. */
+  /** The merge methods that the rules allow, in order of preference. */
   readonly methods: readonly string[];
 }
 
-/** The rules that an ordinary commit on top of the branch can't break. Any other sends the bot to a pull request. */
+/** The rules that an ordinary commit on top of the branch can't break. Any other rule makes the bot open a pull request. */
 const harmless = ["creation", "deletion", "non_fast_forward", "required_linear_history"];
 
 /** Rulesets are listed whether or not the caller may bypass them. A classic rule's details need admin rights. */

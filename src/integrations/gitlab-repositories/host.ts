@@ -63,7 +63,7 @@ function commitOf(commit: Json): CommitInfo {
   };
 }
 
-/** Whoever may push to a protected branch skips its pipelines and approvals. */
+/** Anyone who may push to a protected branch skips its pipelines and approvals. */
 async function needsMergeRequest(calls: Calls, branch: string): Promise<boolean> {
   const found = await calls.find(branchPath(branch));
   if (at(found, "protected") !== true) return false;

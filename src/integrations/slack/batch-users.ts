@@ -6,7 +6,7 @@ import type { Api } from "./clients.ts";
 import { cursorPages, nextCursor } from "./pages.ts";
 import type { RetryingApi } from "./retrying-api.ts";
 
-/** As many as Slack gives at once: docs.slack.dev/reference/methods/users.list */
+/** Slack's largest page: docs.slack.dev/reference/methods/users.list */
 const pageSize = 999;
 /** Slack allows five users.info calls (tier 4) for each users.list page (tier 2). */
 const lookupsPerPage = 5;

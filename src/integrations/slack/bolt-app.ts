@@ -12,7 +12,7 @@ export interface BoltSettings {
   readonly acknowledged: (ms: number) => void;
 }
 
-/** What travels with a payload through Bolt's context. */
+/** The data that travels with a payload through Bolt's context. */
 interface Delivery {
   readonly ack: Ack;
   isHandled: boolean;

@@ -9,7 +9,7 @@ import type { Method } from "./scopes.ts";
 /** The id, or null where the bot sees no channel of that name. Throws Slack's errors. */
 export type ChannelNames = (name: string) => Promise<string | null>;
 
-/** As many as Slack gives at once: docs.slack.dev/reference/methods/conversations.list */
+/** Slack's largest page: docs.slack.dev/reference/methods/conversations.list */
 const pageSize = 999;
 /** How long a listing is trusted. After that, a missing channel may have been created or renamed. */
 const listedForMs = 60_000;
@@ -21,7 +21,7 @@ interface Listing {
   readonly ids: Map<string, string>;
   /** When the last page came. */
   readAt: number;
-  /** What is read next; null once all was read. */
+  /** The next page to read, or null once all were read. */
   next: { readonly source: number; readonly cursor: string } | null;
 }
 
@@ -63,7 +63,7 @@ export function makeChannelNames({ api, clock }: { readonly api: Api; readonly c
   };
 }
 
-/** One page more. */
+/** Reads one more page. */
 async function readOn(api: Api, listing: Listing, clock: Clock): Promise<void> {
   const { source, cursor } = listing.next ?? { source: sources.length, cursor: "" };
   const method = sources[source];

@@ -65,7 +65,7 @@ export interface SlackSession {
   readonly log: Log;
 }
 
-/** Main ends the process with this when the connection ended for good, so that a supervisor starts it again. */
+/** The process exits with this code when the connection has ended permanently, so that a supervisor restarts it. */
 export const slackExitCode = 76;
 
 export interface Connection {
@@ -124,7 +124,7 @@ export async function openSlackSession(
   };
 }
 
-/** `beside` answers other paths than Slack's own in HTTP mode; Socket Mode listens nowhere. */
+/** In HTTP mode, `beside` answers the paths other than Slack's own. Socket Mode opens no port. */
 export async function connectSlack(
   slackSession: SlackSession,
   surface: Surface,

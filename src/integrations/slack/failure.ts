@@ -3,7 +3,7 @@ import { WebAPIHTTPError, WebAPIPlatformError, WebAPIRateLimitedError } from "@s
 import { proxyErrorIn } from "../https/proxy.ts";
 
 export type Failure =
-  /** Slack said no, with its code; nothing happened. */
+  /** Slack rejected the call with this code. Nothing happened. */
   | { readonly kind: "refused"; readonly code: string }
   | { readonly kind: "rate-limited"; readonly afterMs: number }
   /** No answer that can be understood: it may have happened. */

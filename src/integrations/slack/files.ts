@@ -118,10 +118,10 @@ export interface FileDestination {
   readonly threadTs: string | null;
 }
 
-/** What is uploaded: a text as it is, or a picture that was drawn. */
+/** The content to upload: a text, or a picture that was drawn. */
 export interface Upload extends Pick<Attachment, "name" | "title"> {
   readonly bytes: Uint8Array;
-  /** The bytes are the text that stands in for a picture. */
+  /** The bytes are the text that replaces a picture. */
   readonly isNotDrawn?: true;
 }
 

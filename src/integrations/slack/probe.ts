@@ -13,7 +13,7 @@ export interface SlackProbeResult {
   /** Slack's code, or why there was no answer; "" when ok. */
   readonly error: string;
   readonly body: Json;
-  /** What the token may do, by the answer's `x-oauth-scopes`; null when Slack did not say. */
+  /** The token's scopes, from the response's `x-oauth-scopes`. null if Slack sent none. */
   readonly scopes: readonly string[] | null;
   /** How far this machine's clock is ahead of Slack's, in ms, to the second; null when the answer had no date. */
   readonly aheadMs: number | null;

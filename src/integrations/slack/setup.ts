@@ -79,7 +79,7 @@ export async function joinChannel(api: Api, { id, isMember }: ListedChannel): Pr
   if (!isMember) await api.call("conversations.join", { channel: id });
 }
 
-/** As many as Slack takes in one call. */
+/** The most people that Slack accepts in one call. */
 const maxInvited = 1_000;
 
 export async function createChannel(api: Api, name: string, people: readonly string[]): Promise<void> {

@@ -17,7 +17,7 @@ export interface SocketSettings extends SlackSocketSettings {
 const socketsEach = 2;
 /** Slack renews a socket some hours after it was opened: two that were opened together would go together. */
 const apartMs = 60_000;
-/** Slack closes a socket some ten seconds after it said so. */
+/** Slack closes a socket about ten seconds after announcing it. */
 const lingerMs = 30_000;
 const maxBackoffMs = 15_000;
 
@@ -80,7 +80,7 @@ export function socketReceiver(settings: SocketSettings): Receiver {
     }
   }
 
-  /** One after the other, so that two that were lost together do not come back together. */
+  /** Opens sockets one after the other, so that two that were lost together do not come back together. */
   function next(): Promise<SlackSocket | null> {
     const opening = turn.then(apart).then(untilOpen);
     turn = opening.catch(() => undefined);

@@ -47,7 +47,7 @@ export function makeUserGroups(settings: {
     members: async (group) => {
       const name = nameOf(group);
       const kept = await answers.get(all);
-      // If the refresh fails, the cached "no such group" stands.
+      // If the refresh fails, the cached "no such group" is kept.
       const found = kept.get(name) ?? (await answers.get(all, askAgainMs).catch(() => kept)).get(name);
       if (found === undefined) throw new NoSuchUserGroup(`Slack has no user group ${group}`);
       return found;

@@ -43,7 +43,7 @@ async function readSchema(client: pg.Client): Promise<QueueSchemaInfo> {
   return { kind: "there", version, needs, mayUse: true };
 }
 
-/** Pure. */
+/** A pure function. */
 export function fits({ version, needs }: Extract<QueueSchemaInfo, { kind: "there" }>): "yes" | "older" | "newer" {
   if (needs > BULLMQ_MAJOR_VERSION) return "newer";
   return version < LATEST_SCHEMA_VERSION ? "older" : "yes";

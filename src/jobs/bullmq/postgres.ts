@@ -27,7 +27,7 @@ export function postgresQueue({ pool: how, where }: PostgresQueueOptions): Queue
         ...how,
         max: jobPools.length + working,
         keepAlive: true,
-        // Not by `options` while connecting, which PgBouncer does not pass on.
+        // This is not set by `options` while connecting, because PgBouncer does not pass those on.
         onConnect: async (client) => {
           await how.onConnect?.(client);
           await client.query(`SET search_path = ${schema}`);

@@ -66,7 +66,7 @@ export function redisQueue({ address, prefix }: RedisQueueOptions): QueueSource 
 
 export type RedisClient = Redis | Cluster;
 
-/** Not connected yet. */
+/** The client is not connected yet. */
 export function redisClient(
   address: RedisAddress,
   how: Pick<RedisOptions, "maxRetriesPerRequest" | "enableOfflineQueue" | "commandTimeout">,

@@ -60,7 +60,7 @@ export function postgresBackup(source: Live): Content | Refusal {
   );
 }
 
-/** What the operator copies (api/v1/scheduledbackup_funcs.go). */
+/** The fields that the operator copies (api/v1/scheduledbackup_funcs.go). */
 const copied = ["cluster", "target", "method", "online", "onlineConfiguration", "pluginConfiguration"];
 
 function specFromSchedule({ object }: Live): JsonObject {

@@ -21,7 +21,7 @@ export interface BackupAttempt {
   /** The time from which its age counts, in ms. */
   readonly at: number;
   readonly expiresAt?: number;
-  /** Missing where only a status tells of it. */
+  /** Missing if the backup is known only from a status. */
   readonly object?: KubeObject;
 }
 

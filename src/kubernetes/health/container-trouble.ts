@@ -82,7 +82,7 @@ export const endsAtOnce = ({ restarts }: Pick<Container, "restarts">, last: Endi
 /** runc's words when the memory limit is too low even for the start. */
 export const isKilledAtStart = (said: string): boolean => said.includes("container init was OOM-killed");
 
-/** What the runtime writes to the log when the kernel can't execute the command. The exit code is then 1 or 255. */
+/** The runtime writes this to the log when the kernel can't execute the command. The exit code is then 1 or 255. */
 const notExecuted =
   /^(?:standard_init_linux\.go:\d+: )?exec .*(?:exec format error|no such file or directory|permission denied)"?$/;
 
@@ -107,7 +107,7 @@ export const eventsOfContainer = (context: PodContext, pod: KubeObject, { name }
 /** The kubelet drops repeated events, so the last one may be this much older than the last end. */
 const eventGapMs = 15 * minuteMs;
 
-/** An event explains an end if it is about as old, or if the program ended as one does that is told to stop. */
+/** An event explains an exit if it is about as old, or if the program exited like one that was told to stop. */
 const explainsEnd = (event: KubeObject, { lastEnd }: Container): boolean =>
   lastEnd === null ||
   [0, 137, 143].includes(lastEnd.exitCode) ||

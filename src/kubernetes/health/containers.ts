@@ -12,7 +12,7 @@ export interface Container {
   /** An init container with restartPolicy Always, which runs as long as the pod. */
   readonly isSidecar: boolean;
   readonly spec: Json;
-  /** What the kubelet applies. During a resize in place, the spec has what is only asked for. */
+  /** The resources that the kubelet applies. During an in-place resize, the spec has only the requested ones. */
   readonly resources: Json | undefined;
   /** `unreported`: the kubelet has written no state. */
   readonly state: "waiting" | "running" | "terminated" | "unreported";
@@ -126,7 +126,7 @@ export function keepsEndingUntil(
   last: Ending,
 ): number {
   const [endedAt, ranMs] = [last.finishedAt ?? 0, lengthOf(last)];
-  // The restarts before so long a run say nothing about this one.
+  // Restarts before such a long run are irrelevant to this one.
   if (ranMs > dayMs) return 0;
   const ofMemory = last.reason === "OOMKilled" && restarts >= 2 ? endedAt + hourMs : 0;
   if (restarts < 3) return ofMemory;

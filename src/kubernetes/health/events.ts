@@ -1,4 +1,4 @@
-// Reads Kubernetes events, and defines what is known about pods besides their own status.
+// Reads Kubernetes events, and defines what is known about pods apart from their own status.
 import { numberAt, textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import { momentAt } from "./times.ts";

@@ -1,4 +1,4 @@
-// Joins what the pods' status, their events and the watch caches tell of the past of a workload's pods.
+// Combines the pods' status, their events and the watch caches into the history of a workload's pods.
 import { textAt } from "../../core/json/json.ts";
 import type { KubeObject } from "../../core/kube/kube.ts";
 import type { PodPast } from "../../core/kube/pod-past.ts";

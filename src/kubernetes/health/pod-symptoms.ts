@@ -12,7 +12,7 @@ import type { Symptom, SymptomKind } from "./symptom.ts";
 
 /** How long a symptom must last to count as failing. */
 export const graceMs = {
-  /** A registry that fails once, or a Secret that comes just after its pods, is no problem. */
+  /** A registry that fails once, or a Secret that is created just after its pods, is not a problem. */
   cannotStart: 20_000,
   /** Many programs exit once while what they need is still starting. */
   firstCrash: minuteMs,

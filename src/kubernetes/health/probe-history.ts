@@ -32,7 +32,7 @@ export function inferredLosses(context: PodContext, pod: KubeObject): readonly n
 
 function lossesOf(context: PodContext, pod: KubeObject, container: Container, changed: number): readonly number[] {
   const { runsSince, spec } = container;
-  // Failures of the start, or of an earlier run, are no loss of readiness.
+  // Failures during start-up, or of an earlier run, are not a loss of readiness.
   if (runsSince === null || changed - runsSince < startingMs) return [];
   const events = readinessFailures(context, pod, container).filter(
     (event) => lastSeen(event) > Math.max(runsSince + startingMs, context.at - flapping.withinMs),

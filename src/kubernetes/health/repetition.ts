@@ -75,7 +75,7 @@ function restartsOf({ pasts, desired, now }: Episodes): readonly Symptom[] {
 
 const atOnceMs = 5 * minuteMs;
 
-/** By the times of the last hour. One shortage on a node ends several pods at once, but a pod's own limit does not. */
+/** Uses the times of the last hour. One shortage on a node ends several pods at once, but a pod's own limit does not. */
 export const areRepeated = (times: readonly number[], cause: "own-limit" | "node"): boolean =>
   cause === "own-limit" ? times.length >= 2 : times.length >= 3 && Math.max(...times) - Math.min(...times) > atOnceMs;
 
@@ -106,7 +106,7 @@ function evictionsOf({ pasts, now }: Episodes): readonly Symptom[] {
   });
 }
 
-/** So many losses of readiness within so long are flapping. */
+/** This many losses of readiness within this time count as flapping. */
 export const flapping = { times: 3, withinMs: 15 * minuteMs };
 
 function flappingOf(past: PodPast, now: number): readonly Symptom[] {

@@ -21,11 +21,11 @@ export interface Sign {
   readonly untilMs?: number;
   /** It is an error, and no slow start looks like it. */
   readonly isError: boolean;
-  /** Of short episodes that repeat: the last one, and when they stop counting. */
+  /** For short episodes that repeat: the last one, and when they stop counting. */
   readonly repeats?: { readonly lastAt: number; readonly until: number };
 }
 
-/** The topic `jobs` tells of these. A pod that a pod owns is an executor of Spark. */
+/** The topic `jobs` reports these. A pod that is owned by a pod is a Spark executor. */
 export const isOfJob = (workload: string): boolean => /^(?:Job|SparkApplication|Pod)\//.test(workload);
 
 /** A rollout at its quota waits for old pods to end, which takes 30 s by default. */

@@ -63,7 +63,7 @@ export function autoscalerEvent(context: PodContext, pod: KubeObject): KubeObjec
       /autoscaler|karpenter/i.test(reporterOf(event)) ||
       [...nodeOrdered, "NotTriggerScaleUp", "FailedScaleUp"].includes(textAt(event, "reason")),
   );
-  // Of two in the same second, the refusal counts.
+  // If two events are in the same second, the refusal counts.
   return told.toSorted((a, b) => lastSeen(b) - lastSeen(a) || Number(ordersNode(a)) - Number(ordersNode(b)))[0];
 }
 

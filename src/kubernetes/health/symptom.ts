@@ -3,11 +3,11 @@ import type { KubeObject } from "../../core/kube/kube.ts";
 import type { PodPast } from "../../core/kube/pod-past.ts";
 
 export interface HealthFacts {
-  /** With its `kind`. A pod without a controller stands for itself. */
+  /** Includes its `kind`. A pod without a controller is its own workload. */
   readonly workload: KubeObject;
   /** Its own pods, the failed ones too. */
   readonly pods: readonly KubeObject[];
-  /** Of its namespace; those about other objects are ignored. Warnings and `Killing` matter. */
+  /** The events of its namespace. Those about other objects are ignored. Warnings and `Killing` matter. */
   readonly events: readonly KubeObject[];
   /** What the watch caches saw happen to its pods. Without it, flapping is inferred from events. */
   readonly watched?: readonly PodPast[];
@@ -68,9 +68,9 @@ export interface Health {
    */
   readonly state: "failing" | "recovering" | "unsettled" | "scaled-to-zero" | "well";
   readonly desired: number;
-  /** Of the pods that are neither being deleted nor finished. */
+  /** Counts only the pods that are neither being deleted nor finished. */
   readonly ready: number;
-  /** Of the same pods, those that no lasting symptom keeps out of service: the ready ones, and those that may soon be. */
+  /** Counts those of the same pods that no lasting symptom keeps out of service: the ready ones, and those that may soon be. */
   readonly inService: number;
   readonly symptoms: readonly Symptom[];
 }

@@ -7,7 +7,7 @@ import { rolloutResource } from "../argo-rollout.ts";
 import { clusterOf, type Live, readLive } from "./live.ts";
 
 export interface Rollout extends Live {
-  /** What `spec.workloadRef` names, or null. */
+  /** The workload that `spec.workloadRef` names, or null. */
   readonly workload: Live | null;
 }
 
@@ -42,7 +42,7 @@ export async function readRollout(clusters: Clusters, target: ObjectRef): Promis
   return isRefusal(workload) ? workload : { ...live, workload };
 }
 
-/** What the `workloadRef` of a Rollout names. null for any other object. */
+/** Reads the workload that a Rollout's `workloadRef` names. Returns null for any other object. */
 export async function readReferred(clusters: Clusters, { ref, object }: Live): Promise<Live | null | Refusal> {
   const named = at(object, "spec", "workloadRef");
   if (!isRollout(ref) || named === undefined) return null;

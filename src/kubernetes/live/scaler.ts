@@ -6,7 +6,7 @@ import { isRefusal } from "../../core/refusal.ts";
 import { isAutoscalerManager, type Scaler, type Scaling, scalerOf } from "../autoscaled.ts";
 import { ownerOf } from "../writers.ts";
 
-/** What the caller may not list explains nothing. */
+/** An autoscaler that the caller may not list is ignored. */
 export async function readScaler(cluster: Cluster, namespace: string | null, scaling: Scaling): Promise<Scaler> {
   if (isAutoscalerManager(scaling.by)) return "autoscaler";
   const kinds = await cluster.kinds();

@@ -48,7 +48,7 @@ async function askOne(
   return { signals: own.map((one) => ({ ...one, source: title })), unread: unknownAlerts(found, place, system) };
 }
 
-/** They may be about the target, so they are named, but they are no evidence. */
+/** These alerts may be about the target, so they are named, but they don't count as evidence. */
 function unknownAlerts(found: readonly Signal[], { workload }: SignalPlace, section: string): readonly string[] {
   const lines = found.flatMap(({ alert, isSilenced }) => {
     if (alert?.unknownCluster === undefined || isSilenced) return [];

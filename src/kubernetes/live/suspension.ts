@@ -45,7 +45,7 @@ export async function suspensionOf(cluster: Reader, { object, ref }: Live): Prom
   return isUnknown ? withoutAutomated : usual;
 }
 
-/** What writes the spec of an Argo CD application or an ApplicationSet. */
+/** The owner that writes the spec of an Argo CD application or an ApplicationSet. */
 export type SpecOwner =
   | { readonly kind: "read"; readonly live: Live; readonly undoes: boolean }
   | { readonly kind: "unread"; readonly title: string };

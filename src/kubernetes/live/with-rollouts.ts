@@ -35,7 +35,7 @@ export async function rolloutsRunning(cluster: Cluster | null, ref: ObjectRef): 
 export interface WorkloadWithRollouts extends Workload {
   /** Empty unless it is a Deployment that a `workloadRef` names. */
   readonly rollouts: readonly Live[];
-  /** What a Rollout's `workloadRef` names, or why that can't be read. A restart or a scale works without it. */
+  /** The workload that a Rollout's `workloadRef` names, or why it can't be read. A restart or a scale works without it. */
   readonly referred?: Live | Refusal;
 }
 

@@ -20,13 +20,13 @@ export function parseImage(image: string): Image {
 export const endsImage = (whole: string, part: string): boolean =>
   part !== "" && (whole === part || whole.endsWith(`/${part}`));
 
-/** What `part` must become for `from` to become `to`. null if the beginning changes too. */
+/** Returns the value that `part` needs so that `from` becomes `to`, or null if the beginning changes too. */
 export function newEnding(from: string, to: string, part: string): string | null {
   const beginning = from.slice(0, from.length - part.length);
   return to.startsWith(beginning) ? to.slice(beginning.length) : null;
 }
 
-/** The key of a tag, and the scalars beside it by their keys. */
+/** The key of a tag, and its sibling scalars by their keys. */
 export interface ImageKeys {
   readonly tag: Path;
   readonly siblings: ReadonlyMap<string, string>;

@@ -5,7 +5,7 @@ import type { Path, Scalar } from "./assignments.ts";
 export interface Leaf {
   readonly path: Path;
   readonly value: Scalar | null;
-  /** The keys on the way, and the names of the objects, list items and patch targets in which it stands. */
+  /** The keys on its path, and the names of the objects, list items and patch targets that contain it. */
   readonly labels: readonly string[];
 }
 

@@ -68,7 +68,7 @@ function imageMatch(leaf: Leaf, keys: ImageKeys, goal: Goal): Found | null {
   return { attempts: imageAttempts(keys, from, bare), bonus };
 }
 
-/** A digest that has no tag beside it. */
+/** Whether it is a digest without a sibling tag. */
 function isDigest(leaf: Leaf, { siblings }: ImageKeys, goal: Goal): boolean {
   const digests = [goal.current, goal.value].map((image) => parseImage(String(image)).digest);
   return !digests.includes("") && textOf(leaf) === digests[0] && !siblings.has("tag");

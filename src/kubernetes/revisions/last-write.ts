@@ -4,7 +4,7 @@ import { type Json, type JsonObject, mapAt, textAt } from "../../core/json/json.
 import { requestAnnotation } from "../../core/kube/kube.ts";
 import { secondsAt, writesOf } from "../writers.ts";
 
-/** In seconds since the epoch, as exact as Kubernetes keeps it; 0 where nothing tells. */
+/** In whole seconds since the epoch, as Kubernetes keeps it. 0 if unknown. */
 export const lastWritten = (object: JsonObject): number =>
   Math.max(0, ...writesOf(object).map((one) => secondsAt(one, "time")));
 

@@ -6,7 +6,7 @@ import { sizeOf } from "./size.ts";
 /** Spark's own default for `maxExecutors`. */
 const noMaximum = 2 ** 31 - 1;
 
-/** null for any other kind. What is suspended asks for none, so no limit keeps anybody from stopping it. */
+/** Returns null for any other kind. A suspended application asks for none, so no limit keeps anybody from stopping it. */
 export function executorsAskedBy(kind: Kind, object: KubeObject | null): number | null {
   if (object === null || !isSpark(kind)) return null;
   if (isSuspended(object)) return 0;

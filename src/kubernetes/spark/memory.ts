@@ -14,5 +14,5 @@ export function sparkMiB(text: string, bare: "m" | "b" = "m"): number | null {
   return digits === undefined || factor === undefined ? null : Math.floor(Number(digits) * factor);
 }
 
-/** What `sparkMiB` reads back as the same. */
+/** Formats an amount so that `sparkMiB` parses it back unchanged. */
 export const sparkAmount = (mib: number): string => (mib > 0 && mib % 1024 === 0 ? `${mib / 1024}g` : `${mib}m`);

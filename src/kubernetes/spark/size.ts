@@ -9,7 +9,7 @@ import { sparkAmount, sparkMiB } from "./memory.ts";
 export interface PodSize {
   readonly heap: number;
   readonly overhead: number;
-  /** How the overhead came about; "" where it is set. */
+  /** Explains how the overhead was computed. "" if it is set explicitly. */
   readonly overheadFormula: string;
   readonly offHeap: number;
   readonly python: number;

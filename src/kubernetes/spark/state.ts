@@ -19,7 +19,7 @@ export interface Executor {
   readonly state: string;
 }
 
-/** Of the current run, also those whose pods Spark has deleted. */
+/** Lists the current run's executors, including those whose pods Spark has deleted. */
 export function executorsOf(app: JsonObject): readonly Executor[] {
   return Object.entries(mapAt(app, "status", "executorState"))
     .map(([pod, state]) => ({ pod, id: Number(/-exec-(\d+)$/.exec(pod)?.[1] ?? 0), state: String(state) }))

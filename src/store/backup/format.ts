@@ -34,7 +34,7 @@ export interface Backup {
   readonly items: AsyncIterable<Item>;
 }
 
-/** What is wrong with a backup, and what to do about it. Nothing was changed. */
+/** The message says what is wrong with a backup, and what to do about it. Nothing was changed. */
 export class BackupRefused extends Error {
   readonly hint: string;
 

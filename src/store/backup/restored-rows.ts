@@ -13,7 +13,7 @@ export interface TableRow {
   readonly row: Row;
 }
 
-/** What takes the place of a store. If `rows` throws, the store stays as it was. */
+/** The data that replaces a store. If `rows` throws, the store stays unchanged. */
 export interface Replacement {
   readonly schema: Schema;
   readonly rows: AsyncIterable<TableRow>;

@@ -8,7 +8,7 @@ export type TableShape = Pick<StoredTable, "name" | "columns" | "keys">;
 
 export interface Schema {
   readonly migrations: readonly Migration[];
-  /** Those that others refer to come first. */
+  /** Tables that others refer to come first. */
   readonly tables: readonly TableShape[];
 }
 

@@ -107,7 +107,7 @@ function tlsOf({ given, host, name, caFile }: TlsQuestion): ConnectionOptions | 
   };
 }
 
-/** As libpq has it: `require` with a CA checks the chain, and only `verify-full` checks the name. */
+/** As in libpq, `require` with a CA checks the chain, and only `verify-full` checks the name. */
 function checkOf(mode: Exclude<SslMode, "disable">, hasCa: boolean): ConnectionOptions {
   if (mode === "verify-full") return { rejectUnauthorized: true };
   if (mode === "require" && !hasCa) return { rejectUnauthorized: false };

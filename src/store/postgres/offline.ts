@@ -25,7 +25,7 @@ export async function* storedLinesOn(options: Options): AsyncGenerator<string> {
   }
 }
 
-/** As `storedPage` of a data directory. */
+/** Like `storedPage`, for PostgreSQL. */
 export async function storedPageOn(options: Options, afterSeq: number, limit: number): Promise<readonly StoredLine[]> {
   const page = { sql: "SELECT seq, line FROM audit WHERE seq > ? ORDER BY seq LIMIT ?", params: [afterSeq, limit] };
   const [read] = await withOwnConnection(options, (client) => send(client, [page]));
@@ -40,7 +40,7 @@ export function hasLog(options: Options): Promise<boolean> {
   });
 }
 
-/** As `storedHead` of a data directory. */
+/** Like `storedHead`, for PostgreSQL. */
 export async function storedHeadOn(options: Options): Promise<AuditHead | null> {
   const row = await withOwnConnection(options, (client) => rowIn(client, "audit_head", headSql));
   return row === null || row.size === 0 ? null : { size: Number(row.size), hash: String(row.hash) };
@@ -48,14 +48,14 @@ export async function storedHeadOn(options: Options): Promise<AuditHead | null> 
 
 const headSql = "SELECT size, hash FROM audit_head WHERE id = 1";
 
-/** As `storedFirstLine` of a data directory. */
+/** Like `storedFirstLine`, for PostgreSQL. */
 export async function storedFirstLineOn(options: Options): Promise<string | null> {
   const sql = "SELECT line FROM audit WHERE seq = 0";
   const row = await withOwnConnection(options, (client) => rowIn(client, "audit", sql));
   return row === null ? null : String(row.line);
 }
 
-/** As `hasRequests` of a data directory. */
+/** Like `hasRequests`, for PostgreSQL. */
 export async function hasRequestsOn(options: Options): Promise<boolean> {
   return (
     (await withOwnConnection(options, (client) => rowIn(client, "requests", "SELECT id FROM requests LIMIT 1"))) !==
@@ -70,7 +70,7 @@ export async function holdsRecord(options: Options, { size, hash }: AuditHead): 
   return String(row?.line).includes(`"hash":"${hash}"`);
 }
 
-/** As `storedSetting` of a data directory. */
+/** Like `storedSetting`, for PostgreSQL. */
 export async function storedSettingOn(options: Options, name: string): Promise<string | null> {
   const row = await withOwnConnection(options, (client) =>
     rowIn(client, "settings", "SELECT value FROM settings WHERE name = ?", [name]),
@@ -108,7 +108,7 @@ export async function* linesOn(client: Client): AsyncGenerator<string> {
   for await (const row of rowsOn(client, audit)) yield String(row.line);
 }
 
-/** By a cursor of the transaction under way, in the order of the table's key. */
+/** Reads through a cursor of the current transaction, in the order of the table's key. */
 export async function* rowsOn(
   client: Client,
   table: Pick<StoredTable, "name" | "columns" | "keys">,

@@ -4,7 +4,7 @@ import { errorMessage } from "../../core/text/error-message.ts";
 import type { Address } from "./address.ts";
 import { stateOf } from "./faults.ts";
 
-/** What a connection says of its server. */
+/** The facts that a connection reports about its server. */
 export interface ServerFacts {
   /** As `server_version_num`: 150004 is 15.4. */
   readonly version: number;

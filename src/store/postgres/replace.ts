@@ -20,7 +20,7 @@ export function replaceStoreOn(options: Options, { schema, rows, now }: Replacem
     await beginWithMigrationLock(client);
     await send(client, [command("SET LOCAL synchronous_commit = on")]);
     const old = await existingTables(client, address.where);
-    // Asked before the lock too, which would hold up a running bot.
+    // Check before taking the lock too, because the lock would block a running bot.
     if (old.includes("leases")) await requireNoBot(client, address.where);
     if (old.length > 0) await send(client, [command(`LOCK TABLE ${old.join(", ")}`)]);
     if (old.includes("leases")) await requireNoBot(client, address.where);
@@ -65,7 +65,7 @@ async function requireNoBot(client: Client, where: string): Promise<void> {
   );
 }
 
-/** A user who may not create schemas gets copies beside the new tables. */
+/** A user who may not create schemas gets copies next to the new tables. */
 async function setAside(client: Client, tables: readonly string[], now: number): Promise<string> {
   const name = `replaced_${new Date(now).toISOString().replace(/\D/g, "")}`;
   const asked = command("SELECT has_database_privilege(current_database(), 'CREATE')::text AS may");

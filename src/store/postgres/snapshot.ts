@@ -12,7 +12,7 @@ export function withSnapshotOn<T>(
   return withOwnConnection(options, async (client) => {
     const [, , applied, heads] = await send(client, [
       command("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY"),
-      // The reader of the backup may be slow. One that has stopped must not hold up vacuum for good.
+      // The backup's reader may be slow. A reader that has stopped must not block vacuum for ever.
       command("SET LOCAL idle_in_transaction_session_timeout = '10min'"),
       command("SELECT name FROM migrations"),
       command("SELECT size, hash FROM audit_head WHERE id = 1"),

@@ -75,7 +75,7 @@ export class UnitOfWork implements Transaction {
   /** Never throws: if the work cannot be rolled back, the whole round is lost. */
   async rollBack(): Promise<void> {
     this.#over = true;
-    // A query that is still under way may yet fail, and abort the transaction.
+    // A query that is still running may yet fail, and abort the transaction.
     await Promise.allSettled(this.#answers);
     if (!this.#round.isLost && (this.#broken || this.#sent.length > 0)) await this.#round.takeBack();
   }

@@ -1,6 +1,6 @@
 // Types for the risk catalogue, which says what each custom resource kind of a controller does.
 
-/** What a change of such an object does, beside what its pod specs say. */
+/** The effect of changing such an object, apart from its pod specs. */
 export type Effect =
   /** Lets traffic in from outside of the cluster. */
   | "entrance"

@@ -9,7 +9,7 @@ import { helmReleaseOf } from "../../../kubernetes/gitops/claimed-owners.ts";
 import { imagesOf, type Revision } from "../../../kubernetes/history.ts";
 import type { Live } from "../../../kubernetes/live/live.ts";
 
-/** As many as Helm keeps by default. */
+/** This is how many revisions Helm keeps by default. */
 const maxRevisions = 10;
 
 interface Declared {

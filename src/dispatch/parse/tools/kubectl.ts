@@ -10,7 +10,7 @@ function target({ words: [first = "", second] }: Line): string {
     : first;
 }
 
-/** Several objects are no single command. */
+/** Several objects can't be one command. */
 const onOne =
   (verb: string) =>
   (line: Line): string | null =>

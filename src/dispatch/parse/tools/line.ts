@@ -13,7 +13,7 @@ export interface Translation {
   readonly command: string | ((line: Line) => string | null);
   /** The tool's flag → the words to type here, in which `{}` is its value. "" if nothing is lost without it. */
   readonly flags?: Readonly<Record<string, string>>;
-  /** What the command does differently. */
+  /** Describes what the command does differently. */
   readonly note?: string;
   /** The bot can't do this. The sentence says so, and the command is the nearest thing. */
   readonly instead?: string;

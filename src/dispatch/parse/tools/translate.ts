@@ -18,7 +18,7 @@ export interface Translated {
 
 const tools = [kubectl, helm, argocd, flux, gh];
 
-/** kubectl's verbs that are no ordinary English, so that they need no `kubectl` before them. */
+/** kubectl's verbs that are not ordinary English, and so need no `kubectl` before them. */
 const ofKubectl =
   /^(?:rollout \w+|auth \S+|argo rollouts|config \w+-\w+|(?:exec|attach|port-forward|cluster-info|edit|patch|annotate|taint|autoscale)\b)/;
 
@@ -29,7 +29,7 @@ const impliedTools: readonly (readonly [RegExp, string])[] = [
   [/^(?:reconcile|suspend|resume) (?:kustomization|ks|helmrelease|hr) /, "flux"],
 ];
 
-/** null if the words are no line of these tools, or none that one command stands for. */
+/** Returns null if the words are not a command line of these tools, or if no single command matches it. */
 export function translate(all: readonly string[], verbs: Verbs): Translated | null {
   const because = all.findIndex((word) => word.toLowerCase() === "because");
   const [said, reason] = because === -1 ? [all, []] : [all.slice(0, because), all.slice(because)];
@@ -52,7 +52,7 @@ export function translate(all: readonly string[], verbs: Verbs): Translated | nu
     const { kept, lost } = flagsFor(action, line, { ...tool, flags: { ...tool.flags, ...translation.flags } });
     // Without the tool's name, an unknown flag is more likely a typo, and its refusal helps more.
     if (named === undefined && lost.some((flag) => !isOfKubectl(flag))) return null;
-    // The flag may have said “only these” or “not yet”, so nothing is offered that takes effect.
+    // The flag may have meant “only these” or “not yet”, so no command that takes effect is offered.
     const isDry = lost.length > 0 && action.kind === "change" && !kept.includes("--dry-run");
     const words = [command, ...kept, ...(isDry ? ["--dry-run"] : []), ...(action.kind === "change" ? reason : [])];
     return {

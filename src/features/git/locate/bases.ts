@@ -34,7 +34,7 @@ export async function baseTest(
   };
 }
 
-/** What the other kustomizations of the repository include, also by way of ours. */
+/** Returns what the repository's other kustomizations include, also through this one. */
 async function includedByOthers(directory: string, ours: readonly string[]): Promise<ReadonlySet<string>> {
   const entriesOf = async (path: string) => {
     const text = (await readInTree(directory, path))?.toString("utf8") ?? "";

@@ -16,7 +16,7 @@ export interface Input extends Source {
   readonly isParents: boolean;
   /** A base that other environments may use, also some that the bot does not know. */
   readonly isBase: boolean;
-  /** Of a subchart's defaults: the key below which other values override them. */
+  /** For a subchart's defaults: the key below which other values override them. */
   readonly subchart?: string;
   /** Of a chart's defaults: the paths among the values that its templates read. */
   readonly valuesRead?: readonly (readonly string[])[];
@@ -32,7 +32,7 @@ export interface Candidate extends Rank {
   readonly assignments: readonly Assignment[];
 }
 
-/** What a file has in it if it sets the field. */
+/** Returns the text that a file contains if it sets the field. */
 export function soughtText({ kind, current, item, path }: Goal): string {
   if (kind === "other") return isScalar(current) ? String(current) : (item ?? String(path.at(-1)));
   const text = String(current ?? "");

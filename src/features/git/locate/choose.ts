@@ -63,7 +63,7 @@ function checkAutomation(search: Search, candidate: Candidate, { goal, candidate
   return null;
 }
 
-/** Of equal candidates in different files, the first is in the narrower file. */
+/** Among equal candidates in different files, the first is in the more specific file. */
 const isRival = (a: Candidate, b: Candidate): boolean =>
   a.input.path === b.input.path && (a.document !== b.document || a.path.join("\n") !== b.path.join("\n"));
 

@@ -14,7 +14,7 @@ const partsOf = ({ object, related }: AppInCluster): readonly KubeObject[] => [o
 export const isPartOf = (app: AppInCluster, object: KubeObject): boolean =>
   partsOf(app).some((part) => isNamed(object, identityOf(part)));
 
-/** What such an app would deploy after a change is not rendered. */
+/** The objects that such an app would deploy after a change are not rendered. */
 export const definesApp = (object: KubeObject, known: readonly AppInCluster[]): boolean =>
   /^(Application|ApplicationSet|Kustomization|HelmRelease)$/.test(textAt(object, "kind")) ||
   known.some((app) => isPartOf(app, object));

@@ -13,7 +13,7 @@ import type { Search } from "./wanted.ts";
 export interface Written {
   readonly input: Input;
   readonly document: YamlNode;
-  /** Where it stands in the document: a List holds several. */
+  /** Its path in the document, because a List holds several objects. */
   readonly prefix: Path;
   readonly node: YamlNode;
 }

@@ -64,7 +64,7 @@ export function valueLines(given: readonly Assignment[], isItem: boolean, layout
   return ["", ...indented(lines, typeof all[0]?.path[0] === "number" ? layout.listIndent : layout.mapIndent)];
 }
 
-/** As JSON, which is right in a JSON file and in YAML's flow style. */
+/** Formats it as JSON, which is valid in a JSON file and in YAML's flow style. */
 export function flowText(given: readonly Assignment[]): string {
   const all = spelledOut(given);
   const value = all.find(({ path }) => path.length === 0)?.value;

@@ -71,7 +71,7 @@ async function referencesIn(directory: string, path: string): Promise<readonly s
   return [...text.matchAll(upwards)].map((found) => cleaned(join(dirname(path), whole(found))));
 }
 
-/** Empty for a link, and for what is no folder. */
+/** Returns nothing for a link, or for a path that is not a folder. */
 export async function filesIn(directory: string, folder: string): Promise<readonly string[]> {
   if ((await realPathIn(directory, folder)) !== folder) return [];
   const entries = await readdir(join(directory, folder), { recursive: true, withFileTypes: true }).catch(() => []);

@@ -48,7 +48,7 @@ async function factsOf(cluster: Cluster): Promise<App["cluster"] | Refusal> {
 
 type Related = Pick<App, "related" | "absent">;
 
-/** What can't be read is left out. The renderer then refuses the app, and names what it lacks. */
+/** Objects that can't be read are left out. The renderer then refuses the app, and names what it lacks. */
 async function readRelated(cluster: Cluster, app: JsonObject): Promise<Related> {
   const named = isArgo(app) ? null : sourceOf(app);
   const source = named === null ? null : await readIfPossible(cluster, { ...named, group: sourceGroup });

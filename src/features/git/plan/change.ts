@@ -21,7 +21,7 @@ import { changeFromGit, isSecret, liveChange, type RenderedChange } from "./obje
 import { waitingFor } from "./waiting.ts";
 
 export interface Wanted extends Pick<OwnerInput, "clusters" | "commandContext" | "digestKey"> {
-  /** What the verb would send. */
+  /** The change that the verb would send directly. */
   readonly direct: PreviewedChange;
   readonly app: App;
   readonly parent: App | null;

@@ -28,7 +28,7 @@ async function refOf(cluster: Cluster, object: KubeObject): Promise<ObjectRef | 
   return { cluster: cluster.info.name, kind, namespace, name: textAt(object, "metadata", "name"), uid: "" };
 }
 
-/** The person must be able to read the object, because the card shows it. Of a Secret it shows only the keys. */
+/** The person must be able to read the object, because the card shows it. For a Secret it shows only the keys. */
 export async function liveChange(cluster: Cluster, rendered: RenderedChange): Promise<PreviewedChange | Refusal> {
   const ref = await refOf(cluster, rendered.after);
   if (isRefusal(ref)) return ref;

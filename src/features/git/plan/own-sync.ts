@@ -1,4 +1,4 @@
-// Describes the bot's sync of an app as the verb `sync` would, so that the same rules, risks and windows hold for it.
+// Describes the bot's sync of an app as the verb `sync` would, so that the same rules, risks and windows apply to it.
 
 import { patchOf } from "../../../changes/drafts/change.ts";
 import type { Deployed } from "../../../core/kube/gitops-app.ts";
@@ -17,7 +17,7 @@ export const readDeployed = async (cluster: Cluster, app: Live): Promise<readonl
   ...deployedThrough(await readChildren(cluster, app)),
 ];
 
-/** `cluster` has the role of `sync`. The operation stands for the one that is sent once the commit is known. */
+/** `cluster` has the role of `sync`. The operation is a placeholder for the one that is sent once the commit is known. */
 export async function ownSync(cluster: Cluster, app: Live, now: number): Promise<PreviewedChange | Refusal> {
   const windows = await readWindows(cluster, app, { now, how: "readToWrite" });
   if (windows.allows === "none")

@@ -1,4 +1,4 @@
-// Lists the other commands that a commit amounts to, so that Git is no way around their rules.
+// Lists the other commands that a commit amounts to, so that Git can't bypass their rules.
 
 import { placesOfChange } from "../../../changes/object-places.ts";
 import { isReleaseField } from "../../../changes/release-fields.ts";

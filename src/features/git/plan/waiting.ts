@@ -42,7 +42,7 @@ export async function waitingFor(app: App, { renderer, trees, branch }: Asking):
   if (isRefusal(now)) return now;
   const suspects = changesBetween(old, now);
   if (suspects.length === 0) return nothing;
-  // A chart may draw a new password in each render. That is no waiting change.
+  // A chart may generate a new password in each render. That is not a waiting change.
   const again = await render(first.directory);
   if (isRefusal(again)) return again;
   const unstable = new Map(changesBetween(again, now).map((one) => [keyOf(one.after), pathsOf(one)]));

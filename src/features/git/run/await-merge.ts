@@ -26,7 +26,7 @@ export async function awaitMerge(acting: ExecutionContext, run: Run, signal: Abo
   for (let tries = 0; !signal.aborted; ) {
     const request = await storedRequest(run);
     const look = awaitsMerge(request) ? await lookAt(acting, run, request) : ({ kind: "merged" } as const);
-    // Also after a crash, when an earlier holder took the lock.
+    // This also runs after a crash, when an earlier holder took the lock.
     const isFree = await freeBranch(run);
     if (look.kind === "failed") return look.says;
     if (look.kind === "merged") return null;

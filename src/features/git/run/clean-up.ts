@@ -28,7 +28,7 @@ export async function cleanUp(
   if (isOwn !== true) return isOwn === false ? finish(run, {}) : isOwn;
   const begun = progress.cleanUp === undefined ? await begin(run, progress, pull) : request;
   if (isRefusal(begun)) return begun;
-  // Only the next read tells whether a merge came first.
+  // Only the next read shows whether a merge came first.
   if (pull?.state === "open") return resultOf(await repository.closePullRequest(pull.number)) ?? "again";
   if (pull?.state === "merged" && progress.landed === undefined) {
     if (!isMerged(pull)) return "again";

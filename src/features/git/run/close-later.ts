@@ -7,7 +7,10 @@ import type { Deps } from "../../../dispatch/deps.ts";
 import { lockKeys } from "../../../dispatch/plan/lock-keys.ts";
 import { progressOf } from "./run.ts";
 
-/** In the transaction that ends a request, after its locks were freed. A merge that may still land keeps the branch locked. */
+/**
+ * Runs in the transaction that ends a request, after its locks were freed. A merge that may still land keeps the branch
+ * locked.
+ */
 export async function closeLater({ clock }: Deps, tx: Tx, request: Request): Promise<void> {
   const change = commitIn(request.plan.changes);
   const { parent, pullRequest, sentAt, ...progress } = progressOf(request);

@@ -1,4 +1,4 @@
-// Follows a commit to the pods: merged, synced, rolled out. It goes on from the stored request, also after a crash.
+// Follows a commit to the pods: merged, synced, rolled out. It resumes from the stored request, also after a crash.
 
 import { rolloutBlocker } from "../../../changes/drafts/rollout.ts";
 import type { GoalOutcome } from "../../../core/ports/clusters.ts";

@@ -25,7 +25,7 @@ export function mergedOf(run: Run, request: Request, pull: MergedPullRequest): M
   const says = `${who} merged pull request #${number} into ${visible(base)} as ${shortId(id)}${how}.`;
   const event = { code: "pull-request.merged", says } as const;
   if (!isInBranch) return { says, isAsApproved, entry: { event, progress: { sentAt: null } } };
-  // After downtime, the time for a sync does not begin anew.
+  // After downtime, the sync's timeout does not start again.
   const at = Math.min(run.deps.clock.now(), pullRequest?.mergeBy ?? Infinity);
   const landed = { id, url: run.repository.commitUrl(id), at, isExact: false };
   const step = isAsApproved ? "written" : "changed";

@@ -15,7 +15,7 @@ export interface CommitText {
 
 export const trailerOf = (id: RequestId): string => `Countersign-Request: ${id}`;
 
-/** All that a request of a private incident gives away. */
+/** The only text that a request of a private incident reveals. */
 export const privateTextOf = ({ id }: Pick<Request, "id">): CommitText =>
   textOf(`Countersign request ${id}`, [trailerOf(id)]);
 
@@ -47,7 +47,10 @@ const fullWidthOffset = 0xfee0;
 /** These words close an issue that follows as an address, `GH-1` or a Jira key. */
 const closing = /\b(?:clos|fix|resolv|implement|reopen)(?:e|es|ed|s|ing)?\b(?=:?\s*(?:issues?\s+)?\S*\d)/gi;
 
-/** One line, so that it can start no quick action and no trailer. Each line of a message begins with the bot's own word. */
+/**
+ * Flattens the text to one line, so that it can't start a quick action or a trailer. Each line of a message begins with
+ * the bot's own word.
+ */
 function inert(text: string, maxLength: number): string {
   return visible(oneLine(text, maxLength))
     .replace(signs, (sign) => String.fromCharCode(sign.charCodeAt(0) + fullWidthOffset))

@@ -17,9 +17,9 @@ import type { Run } from "./run.ts";
 
 export interface SeenApp extends Live {
   readonly state: AppState;
-  /** Of Argo CD: for each source, whether it follows the commit's branch. */
+  /** For Argo CD: whether each source follows the commit's branch. */
   readonly follows: readonly boolean[];
-  /** Of Flux: the GitRepository, if it follows that branch. */
+  /** For Flux: the GitRepository, if it follows that branch. */
   readonly source: Live | null;
   /** Whether its controller has read the commit, also while the app is suspended. */
   readonly hasFetched: () => Promise<boolean>;

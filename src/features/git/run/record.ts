@@ -27,7 +27,7 @@ export interface Entry {
     readonly says: string;
     /** The repository, unless it is named. */
     readonly object?: string;
-    /** Of a call that failed. */
+    /** Set for a call that failed. */
     readonly known?: "not-written" | "unknown";
   };
   /** The new state of the plan's change. It says what the event says. */

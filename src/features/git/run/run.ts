@@ -14,7 +14,7 @@ export interface Subject {
   readonly deps: Deps;
   readonly id: RequestId;
   readonly change: CommitChange;
-  /** Of the change in its plan. */
+  /** The change's index in its plan. */
   readonly index: number;
   /** null: the request has ended, and a job cleans up. */
   readonly holder: Holder | null;

@@ -24,7 +24,7 @@ export const checkNotStopped = ({ deps }: Subject, request: Request): Promise<Re
   checkMayWrite(deps, request, { throughFreezes: goesThroughFreezes(deps, request) });
 
 export interface HostCall<T> {
-  /** What the bot is about to do. */
+  /** Describes what the bot is about to do. */
   readonly says: string;
   /** Stored with the intent. */
   readonly entry: Omit<Entry, "event">;

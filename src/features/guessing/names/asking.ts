@@ -17,11 +17,11 @@ import type { AnyKind } from "./name.ts";
 export interface Asker {
   readonly handling: Pick<CommandDeps, "deps" | "portsFor">;
   readonly person: Person;
-  /** What the thread, the incident or the channel adds. */
+  /** The defaults from the thread, the incident or the channel. */
   readonly context: DefaultScope;
 }
 
-/** null for somebody who is no member, and in a channel in which the bot takes no commands. */
+/** Returns null for a non-member, and in a channel in which the bot takes no commands. */
 export async function askerAt(handling: Asker["handling"], origin: Origin): Promise<Asker | null> {
   const { deps } = handling;
   const person = await deps.people.person(origin.account.userId);

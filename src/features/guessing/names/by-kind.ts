@@ -9,7 +9,7 @@ export interface Way {
   readonly verb: string;
   /** The same intent beyond doubt: with an exact name, a change is requested without a button. */
   readonly isSame?: true;
-  /** What the verb gets in place of the named thing. */
+  /** The target that the verb gets instead of the named thing. */
   readonly of?: "newest Job" | "CronJob" | "active runs" | "nothing";
   /** A switch that the verb gets. */
   readonly adds?: string;
@@ -112,7 +112,7 @@ const stop: readonly Way[] = [
   { kinds: ["resource"], verb: "resource stop" },
 ];
 
-/** The typed verb → its ways. Of two kinds that one object has, the first counts. */
+/** The typed verb → the commands that it can mean. If one object has two kinds, the first counts. */
 export const waysByVerb: ReadonlyMap<string, readonly Way[]> = new Map([
   ["status", status],
   ["logs", logs],
@@ -131,7 +131,7 @@ export const waysByVerb: ReadonlyMap<string, readonly Way[]> = new Map([
   ["stop", stop],
 ]);
 
-/** For the reads that take any object: what is no object of a cluster gets its status. */
+/** For the reads that take any object, a thing that is not a cluster object gets its status. */
 const ofOtherThings = status.filter(({ kinds }) =>
   kinds.some((kind) => ["release", "runbook", "resource", "request", "run", "schedule", "cluster"].includes(kind)),
 );

@@ -1,4 +1,4 @@
-// Turns a line with a generic verb, an inexact name or small words into the exact commands that it stands for.
+// Turns a line with a generic verb, an inexact name or small words into the exact commands that it means.
 
 import { typedName } from "../../../core/kube/kube.ts";
 import { isRefusal, type Refusal } from "../../../core/refusal.ts";
@@ -23,7 +23,7 @@ import { withExactDurations, withFlags } from "./small-words.ts";
 
 /** A line, taken apart as far as it can be without knowing what its name is. */
 interface Line {
-  /** As typed. It may be no verb of its own, as `stop` is. */
+  /** The verb as typed. It need not be a real verb, like `stop`. */
   readonly verb: string;
   readonly action: AnyAction | undefined;
   /** The line as the given verb reads it. */

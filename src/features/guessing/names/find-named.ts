@@ -73,7 +73,7 @@ function withoutGenerated(names: readonly Named[]): readonly Named[] {
   return names.filter((one) => own.includes(one) || !isOfOwn(one));
 }
 
-/** Those in the channel's namespace, if there are any. */
+/** Prefers the names in the channel's namespace, if there are any. */
 function nearest(names: readonly Named[], { context }: Asker): readonly Named[] {
   const here = names.filter(({ cluster, namespace }) => cluster === context.cluster && namespace === context.namespace);
   return context.namespace !== null && here.length > 0 ? here : names;

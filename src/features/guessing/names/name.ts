@@ -18,13 +18,13 @@ export interface KnownName {
   readonly namespace: string | null;
   /** The exact spelling for a command. That of a release is several words: `blog -n web --cluster production`. */
   readonly typed: string;
-  /** Of its cluster. */
+  /** The environment of its cluster. */
   readonly environment?: string;
   /** Absent for releases, runbooks, namespaces and clusters. */
   readonly object?: ObjectRef;
 }
 
-/** Also what only the resolver looks for: an operator's resource, what a request's id stands for, and any other object. */
+/** Includes the kinds that only the resolver looks for: an operator's resource, a request's target, and any other object. */
 export type AnyKind = NameKind | "resource" | "request" | "run" | "schedule" | "canary" | "object";
 
 export interface Named extends Omit<KnownName, "kind"> {
@@ -84,7 +84,7 @@ function best<N extends Matchable>(all: readonly N[], word: string, counts: (nam
   return [];
 }
 
-/** As kubectl takes it: `deploy`, `deployment`, `deployments.apps`. */
+/** Accepts kubectl's spellings: `deploy`, `deployment`, `deployments.apps`. */
 export function isKindWord({ resource, singular, kind, shortNames, group, version }: Kind, word: string): boolean {
   const [first = "", ...others] = word.toLowerCase().split(".");
   const isOfGroup = others.length === 0 || others.join(".") === (group || version);

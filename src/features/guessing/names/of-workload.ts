@@ -20,7 +20,7 @@ async function named(asker: Asker, parsed: Parsed, word: string, more: readonly 
   return names.filter(({ kind }) => kind !== "cluster");
 }
 
-/** The trace system may know a service that is no workload. */
+/** The trace system may know a service that is not a workload. */
 export function tracesOfService({ context: { service } }: Asker, parsed: Parsed): Reading | null {
   if (parsed.action.name !== "traces" || parsed.typed.service !== undefined || service === undefined) return null;
   return readingOf([{ ...parsed, typed: { ...parsed.typed, service: service.replace(/^.*[:/]/, "") } }]);

@@ -1,4 +1,4 @@
-// Finds what a request's id stands for, and what belongs to a named thing: its newest Job, its CronJob, its runs.
+// Finds what a request's id refers to, and what belongs to a named thing: its newest Job, its CronJob, its runs.
 
 import { parseRequestId } from "../../../core/ids.ts";
 import { listAt, textAt } from "../../../core/json/json.ts";
@@ -14,7 +14,10 @@ import type { AnyKind, Named } from "./name.ts";
 
 const idNamed = (kind: AnyKind, id: string): Named => ({ kind, name: id, cluster: null, namespace: null, typed: id });
 
-/** null for a word that is no id. What a private request is stays unsaid: the verbs on requests decide who sees it. */
+/**
+ * Returns null if the word is not an id. A private request's subject is not revealed, because the verbs on requests
+ * decide who sees it.
+ */
 export async function namedById({ handling: { deps }, person }: Asker, word: string): Promise<Named | null> {
   const [, first, number = ""] = /^(r-\w{7})(-\d+)?$/i.exec(word) ?? [];
   const id = first === undefined ? null : parseRequestId(first);

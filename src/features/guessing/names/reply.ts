@@ -16,7 +16,10 @@ import { mayBeName } from "./of-workload.ts";
 import { placeIn } from "./places.ts";
 import { withExactDurations } from "./small-words.ts";
 
-/** What a wrong name or small word can lead to. A name in the wrong place is often one that the person may not read. */
+/**
+ * The refusals that a wrong name or small word can cause. A name in the wrong place is often one that the person may
+ * not read.
+ */
 const codes: ReadonlySet<RefusalCode> = new Set([
   ...(["no-such-verb", "missing-argument", "bad-argument", "unknown-flag", "too-many-words", "wrong-kind"] as const),
   ...(["no-such-cluster", "no-such-namespace", "no-such-kind", "no-such-target", "no-such-system"] as const),
@@ -44,7 +47,7 @@ interface Failed {
   readonly refused: (said: Refusal) => Promise<Reply>;
 }
 
-/** null: the line means nothing else, and its refusal stands. */
+/** Returns null if the line has no other meaning, so that its refusal is shown. */
 export async function replyByNames(handling: CommandDeps, failed: Failed): Promise<Reply | null> {
   const { input, parsed, code, run } = failed;
   const { verbs } = handling.deps;
@@ -52,17 +55,17 @@ export async function replyByNames(handling: CommandDeps, failed: Failed): Promi
   const asker = await askerAt(handling, input.origin);
   const reading = asker === null ? null : await exactCommands(asker, input.text);
   if (reading === null) return null;
-  // The first refusal says more, unless it said that a known name is unknown.
+  // The first refusal is more helpful, unless it called a known name unknown.
   if (isRefusal(reading)) return ["no-such-verb", "no-such-target"].includes(code) ? failed.refused(reading) : null;
   const [command, fallback] = reading.commands;
   if (!isRefusal(parsed) && command === textOf(parsed)) return null;
   const text = escapedText(command);
   const meant = parse(text, verbs);
   if (isRefusal(meant) || (isRefusal(parsed) && !hasValidWords(meant))) return null;
-  // In `run nightly pipeline`, the second word is no parameter of a runbook.
+  // In `run nightly pipeline`, the second word is not a runbook parameter.
   if (meant.typed.values?.split(" ")[0]?.includes("=") === false) return null;
   if (reading.isMenu) return { kind: "refusal", refusal: menu(reading) };
-  // What the person may not list could have the same name.
+  // An object that the person may not list could have the same name.
   if (reading.isExact && code !== "cluster-forbids" && meant.action.kind !== "read") {
     const reply = await run({ ...input, text }, { ...meant, typedWord: typedVerbIn(input.text, verbs) });
     return reply.kind === "message" ? { ...reply, ran: command } : reply;

@@ -5,7 +5,7 @@ import type { AnyAction } from "../../../core/verbs/action.ts";
 
 const beforeDuration = /^(for|to|(--)?(since|every|last|past)|--for)$/i;
 
-/** `for an hour` becomes `for 1h`. The reason, and what stands in quotes, stay as typed. */
+/** `for an hour` becomes `for 1h`. The reason and quoted text stay as typed. */
 export function withExactDurations(text: string): string {
   const words = text.match(/(?:"[^"]*"|'[^']*'|[^ ])+/g) ?? [];
   let isChanged = false;
@@ -21,7 +21,7 @@ export function withExactDurations(text: string): string {
 
 const counted = /^(replicas?|pods?|workers?|instances?)$/i;
 
-/** The words after the verb, with each small word as the flag that it stands for in this verb. */
+/** Returns the words after the verb, with each small word replaced by the flag that it means for this verb. */
 export function withFlags({ params }: AnyAction, words: readonly string[]): readonly string[] {
   if (Object.values(params).some(({ place }) => place === "rest")) return words;
   const isOpen = (key: string): boolean => ["flag", "word"].includes(params[key]?.place ?? "");

@@ -12,7 +12,7 @@ interface Said {
   /** The words that may give values, in their order. */
   readonly words: readonly Word[];
   readonly named: Named;
-  /** Those that the target runs now. */
+  /** The images that the target runs now. */
   readonly images: readonly string[];
 }
 

@@ -13,7 +13,7 @@ export interface Named {
   readonly cluster: string | null;
   readonly namespace: string | null;
   readonly mentions: readonly Mention[];
-  /** What became the verb's target. */
+  /** The name that became the verb's target. */
   readonly target: Mention | null;
   readonly known: KnownName | null;
 }
@@ -94,7 +94,7 @@ function placeIn(mentions: readonly Mention[], target: Mention | null) {
     (one) => of("cluster", one) !== undefined || (isEnvironment(one) && !one.names.length),
   );
   const namespaces = mentions.filter((one) => one !== inCluster && of("namespace", one) !== undefined);
-  // “the orders data” says nothing about a namespace called data.
+  // “the orders data” does not refer to a namespace called data.
   const holdsTarget = (one: Mention) => target?.names.some(({ namespace }) => namespace === of("namespace", one));
   const inNamespace = namespaces.find((one) => !one.isAlsoWord || (holdsTarget(one) ?? true));
   return {

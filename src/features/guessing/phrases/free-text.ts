@@ -52,7 +52,7 @@ export function freeText(candidate: Candidate, explained: readonly Word[]): Free
 const joiners =
   /^(?:so|in|for|that|about|because|as|on|to|with|saying|please|now|the|an?|this|it|is|and|called|titled|inc|incident)$/;
 
-/** What follows the order. Where nothing does, what comes before it: “checkout is down, open an incident”. */
+/** Returns the text after the order, or else the text before it: “checkout is down, open an incident”. */
 function proseOf({ match, phrase }: Candidate, key: string, explained: readonly Word[]): FreeText {
   const { words, text, reason } = phrase;
   const end = Math.max(...match.cues.map(({ to }) => to));

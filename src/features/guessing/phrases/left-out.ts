@@ -13,7 +13,7 @@ interface Read {
   readonly values: readonly Word[];
   /** The words that it carries as free text. */
   readonly text: readonly Word[];
-  /** Those that no sample explains. */
+  /** The words that no sample explains. */
   readonly left: readonly Word[];
 }
 

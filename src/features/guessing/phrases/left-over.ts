@@ -12,7 +12,7 @@ import { fillers, imperativeStarts } from "./vocabulary.ts";
 /** Of these classes, a word describes the target or asks to see it. */
 const harmless = /^(?:BROKEN|WELL|SHOW|POD|PREVIOUS|MY)$/;
 
-/** What people call a name of each kind: “the invoices cronjob”. */
+/** The words that people use for each kind: “the invoices cronjob”. */
 const kindAliases: Readonly<Record<string, string>> = {
   workload: "deploy release rollout container server version",
   rollout: "rollout canary release deploy version",

@@ -1,4 +1,4 @@
-// Sets aside what holds for a whole sentence: its reason, its times and conditions, and a dry run.
+// Extracts the parts that apply to a whole sentence: its reason, its times and conditions, and a dry run.
 
 import { reasonAfter } from "../../../core/verbs/reason.ts";
 import { timeInReason } from "../../../dispatch/parse/reason-time.ts";
@@ -13,7 +13,7 @@ export interface Line {
   readonly text: string;
   readonly waits: readonly Timed[];
   readonly reason: string | null;
-  /** What followed `because` said when. */
+  /** The text after `because` named a time. */
   readonly isReasonTimed: boolean;
   readonly isDryRun: boolean;
 }

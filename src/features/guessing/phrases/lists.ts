@@ -9,7 +9,7 @@ export interface Item {
   readonly before: readonly Word[];
   readonly target: readonly Word[];
   readonly after: readonly Word[];
-  /** Where it was said. */
+  /** The segment in which it appeared. */
   readonly segment: Segment;
   /** The segment whose values and time it has, if that is another. */
   readonly sharedWith?: Segment;

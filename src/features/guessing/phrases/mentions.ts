@@ -10,7 +10,7 @@ export interface Mention {
   readonly words: readonly Word[];
   /** Empty for what only looks like a name, such as that of a pod. */
   readonly names: readonly KnownName[];
-  /** What a command takes if no name is known. */
+  /** The text that a command takes if no name is known. */
   readonly literal: string;
   /** The word is also ordinary English, so it need not be meant as a name. */
   readonly isAlsoWord: boolean;
@@ -55,7 +55,7 @@ export const isExcepted = (word: Word, words: readonly Word[]): boolean =>
       /^(?:except|excluding|without)$/.test(text) && clause === word.clause && from < word.from,
   );
 
-/** An exception holds for the whole list that follows it. */
+/** An exception applies to the whole list that follows it. */
 function isExcluded(before: readonly Word[], last: Mention | undefined): boolean {
   const said = (words: readonly Word[]): string => words.map(({ text }) => text || "#").join(" ");
   const between = before.slice(before.findIndex(({ from }) => from === last?.words.at(-1)?.from) + 1);
@@ -92,7 +92,7 @@ function oneWord(words: readonly Word[], at: number, { names: all, isKnownWord }
   const exact = all.filter(({ name }) => squeezed(name) === squeezed(literal));
   const isPlaced =
     /^(?:in|namespace|ns)$/.test(before?.text ?? "") || /^(?:namespace|ns)$/.test(words[at + 1]?.text ?? "");
-  // In “scale search to 3” and “logs of search”, only a name can stand there.
+  // In “scale search to 3” and “logs of search”, only a name fits that position.
   const isObject =
     exact.some(({ kind }) => kind === "workload" || kind === "rollout") &&
     (/^(?:of|from)$/.test(before?.text ?? "") ||

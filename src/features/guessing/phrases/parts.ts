@@ -21,7 +21,7 @@ export type Parts =
       readonly kind: "parts";
       readonly parts: readonly Part[];
       readonly leftOut: readonly string[];
-      /** One is to follow another. */
+      /** The parts must run in order. */
       readonly isOrdered: boolean;
     }
   /** Numbers and targets don't pair up. */
@@ -97,7 +97,7 @@ const distinct = (parts: readonly Part[]): readonly Part[] => [
   ).values(),
 ];
 
-/** The reason and a dry run hold for each change. What can't be tried out is not offered for a dry run. */
+/** The reason and a dry run apply to each change. A command without a dry run is not offered for one. */
 function withReason(all: readonly Part[], { reason, isDryRun }: Line, leftOut: readonly string[]) {
   const isPlanned = ({ parsed }: Part): boolean => parsed.action.kind === "change";
   const parts = all.filter(({ parsed }) => !isDryRun || parsed.action.kind !== "own");
@@ -160,7 +160,7 @@ function askedIn(lists: readonly (readonly Simple[])[]): readonly Simple[] {
     (lists.length === 1 && list.length > 1) || list.some(({ command }) => command?.isAsked);
   const asked = lists.filter(isAsked).flatMap((list) => list.filter(({ command }) => command !== null));
   const { action, typed = {} } = asked[0]?.command?.parsed ?? {};
-  // A note or a title goes on to the end of the line, and a watch is what waits for something.
+  // A note or a title extends to the end of the line, and a watch itself waits for something.
   const hasText = Object.entries(action?.params ?? {}).some(
     ([key, { isProse }]) => isProse && (key in typed || lists.length > 1),
   );

@@ -1,4 +1,4 @@
-// Finds a person who is named without a mention, by where the word stands: “what did ana change”, “deploys by ben”.
+// Finds a person who is named without a mention, by the word's position: “what did ana change”, “deploys by ben”.
 
 import type { Mention } from "./mentions.ts";
 import { withClasses } from "./samples.ts";

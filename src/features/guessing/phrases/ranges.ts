@@ -1,4 +1,4 @@
-// Finds what belongs to a start time and stands apart from it: the day after a range, and the limits of a repetition.
+// Finds the parts of a start time that are written apart from it: the day after a range, and the limits of a repetition.
 
 import { dayMs, parseDuration } from "../../../core/time/duration.ts";
 import type { Timed } from "../../../dispatch/parse/times.ts";

@@ -20,7 +20,7 @@ export interface Command {
 }
 
 export interface Part extends Command {
-  /** The words that it stands for. */
+  /** The words that it was read from. */
   readonly said: string;
   /** The times and conditions that put it off. Empty if it is for now. */
   readonly waitsFor: readonly Timed[];

@@ -28,7 +28,7 @@ export interface Reading {
   readonly isWhole: boolean;
   /** No word is left over. */
   readonly isExplained: boolean;
-  /** What the phrase says and the command does not. */
+  /** The parts of the phrase that the command does not cover. */
   readonly leftOut: readonly string[];
   /** It is an order or a question, and no remark. */
   readonly isAsked: boolean;
@@ -98,7 +98,7 @@ function reading(candidate: Candidate): Reading | null {
   const bonus =
     (hasName ? (named.known === null ? 0.3 : 0.4) : 0) + 0.2 * values.words.length + (asked === "read" ? 0 : 1);
   const score = match.weight + bonus - cost - (lacks.length > 0 ? 0.2 : 0) - (match.isMisspelled ? 0.3 : 0);
-  // Whatever else somebody says about a service, its state is of use.
+  // Whatever else somebody says about a service, its status is useful.
   const isLastResort = action.name === "status" && named.known !== null;
   return {
     command,

@@ -1,4 +1,4 @@
-// Spells a time as people say it in the way that `schedule` takes it. Pure.
+// Converts a spoken time to the syntax of `schedule`. Pure.
 
 import { readTiming } from "../../../core/cron/read-timing.ts";
 import { nextTime } from "../../../core/cron/times.ts";
@@ -15,9 +15,9 @@ export interface Here {
 }
 
 export interface ScheduleTime {
-  /** What follows the command in `schedule`. */
+  /** The text that follows the command in `schedule`. */
   readonly when: string;
-  /** As the schedule's card will say it. */
+  /** The time as the schedule's card will show it. */
   readonly words: string;
   readonly firstAt: number;
   /** The person named the day alone, so the time of day is made up. */

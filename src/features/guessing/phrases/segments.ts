@@ -17,7 +17,7 @@ export interface Segment {
   /** The target is a namespace or a cluster. */
   readonly isPlace: boolean;
   readonly values: readonly Word[];
-  /** It has no verb of its own, and goes on with the one before: “and search to 1”. */
+  /** It has no verb of its own, and continues the previous segment: “and search to 1”. */
   readonly isItem: boolean;
 }
 
@@ -55,7 +55,7 @@ export function segmentsOf(scanned: Scanned): readonly Segment[] {
   }));
 }
 
-/** In “why are cart and payments slow”, what follows the last name is said of both. */
+/** In “why are cart and payments slow”, the words after the last name apply to both. */
 const endsList = ({ words, target, joiner }: Segment, before: Segment | undefined, { isKnownWord }: Scanned): boolean =>
   /^(?:and|or)$/.test(joiner) &&
   words[0] === target[0] &&
@@ -114,7 +114,7 @@ function atEachTarget(words: readonly Word[], scanned: Scanned): readonly (reado
 
 const isValue = ({ value }: Word): boolean => value !== null && !/^(?:PERSON|SINCE|REQUEST)$/.test(value.kind);
 
-/** All that an item of a list has besides its target and its values. */
+/** The only words that a list item may have other than its target and its values. */
 const smallWords: ReadonlySet<string> = new Set(
   `the a an our my to too at in on of for from by with up down out back off only just maybe please thanks now asap again
   immediately first last next as well both each more less fewer extra respectively revision version tag image worker workers

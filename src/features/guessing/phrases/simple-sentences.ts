@@ -11,13 +11,13 @@ import type { Known } from "./understand.ts";
 
 export interface Simple {
   readonly item: Item;
-  /** As it was read. */
+  /** The text as it was read. */
   readonly text: string;
   /** null for a remark, and for what was not understood. */
   readonly command: Command | null;
 }
 
-/** As they were typed, without the commas between them. */
+/** Joins the words as they were typed, without the commas between them. */
 export const textOf = (words: readonly Word[], { text }: Pick<Scanned, "text">): string =>
   words
     .filter((word, at) => word.from !== words[at - 1]?.from && word.text !== "respectively")
@@ -61,7 +61,7 @@ function readItems(items: readonly Item[], reader: Reader): Simple[] {
       read.push(simple);
       continue;
     }
-    // The verb stood after the first name: “roll a back to 40 and b to 12”, “a logs and b”.
+    // The verb came after the first name: “roll a back to 40 and b to 12”, “a logs and b”.
     const start = first.item.after.findIndex(
       ({ value, text }) => value !== null || /^(?:to|for|from|by|in|on)$/.test(text),
     );

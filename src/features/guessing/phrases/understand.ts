@@ -1,4 +1,4 @@
-// Finds the commands that a phrase in ordinary English stands for. Pure: the names come from the caller.
+// Finds the commands that a phrase in ordinary English means. Pure, because the caller supplies the names.
 
 import type { Verbs } from "../../../dispatch/parse/parsed.ts";
 import type { KnownName } from "../names/name.ts";
@@ -15,7 +15,7 @@ export interface Understood {
   /** For each command, what the phrase says and the command does not. */
   readonly leftOut: readonly (readonly string[])[];
   readonly isSure: boolean;
-  /** The first command is no read. */
+  /** The first command is a change, not a read. */
   readonly isChange: boolean;
   /** The phrase is an order or a question, and no remark. */
   readonly isAsked: boolean;
@@ -27,7 +27,7 @@ export interface Understood {
   readonly ifTypo: string | null;
 }
 
-/** Longer text is no phrase but a paste. */
+/** Longer text was pasted, and is not a phrase. */
 export const maxPhraseLength = 400;
 
 /** A command that scores this much less than the best is not offered. */
@@ -63,7 +63,7 @@ export function understand(text: string, known: Known): Understood {
   if (best === undefined) return nothing;
   if (isTypoOfChange(best)) return { ...nothing, ifTypo: best.isWhole && best.isComplete ? best.command : null };
   const close = readings.filter((one) => !isTypoOfChange(one) && best.score - one.score <= maxBehind);
-  // Of two reads that fit as well, either answers the question.
+  // If two reads fit equally well, either answers the question.
   const isClear =
     next === undefined ||
     best.score - next.score >= clearLead ||

@@ -4,12 +4,15 @@ import { incidentIdPattern } from "../../../core/records/incident.ts";
 import { formatDuration, parseDuration } from "../../../core/time/duration.ts";
 import { readSpokenDuration, readSpokenNumber, type Spoken } from "../../../core/time/spoken.ts";
 
-/** Samples name these in capitals. `STEP` is a number that is no total, such as `+2`. `SINCE` looks back, and `DURATION` may look either way. */
+/**
+ * Samples name these in capitals. `STEP` is a relative number, such as `+2`. `SINCE` looks back, and `DURATION` may
+ * look either way.
+ */
 export type ValueKind = (typeof patterns)[number][0] | "NUMBER" | "DURATION" | "SINCE" | "SEVERITY" | "QUOTED";
 
 export interface Value {
   readonly kind: ValueKind;
-  /** As a command takes it. */
+  /** The value in a command's syntax. */
   readonly text: string;
 }
 
@@ -48,7 +51,7 @@ export function readValue(words: readonly string[]): Spoken<Value> | null {
   if (period !== undefined) return found("SINCE", period, 2);
   if (/^(?:another|next|extra) /.test(lower) && /^(?:hour|day|week)$/i.test(second))
     return found("DURATION", periods.get(second.toLowerCase()) ?? "", 2);
-  // “a second pod” and “500s” are no lengths of time.
+  // “a second pod” and “500s” are not durations.
   if (/^[45]\d\ds$/.test(first)) return null;
   const duration = lower === "a second" ? null : (readSpokenDuration(words) ?? readLongPeriod(words));
   if (duration !== null) return found("DURATION", duration.value, duration.length);

@@ -47,7 +47,7 @@ export const fillers: ReadonlySet<string> = stems(`
   environment system platform kubernetes k8s kube infra called named info information maintenance past oops whoa wow argh dude man mate sup through enough able usual idea chance anymore while sure either till til send bring turn slowly gradually carefully completely straight
 `);
 
-/** In a clause they report what is or was, so it asks for no change. */
+/** A clause with one of these words reports a state, so it asks for no change. */
 export const reportMarkers = wordSet(`is are was were am been has had did does will would worked works helped helps
   happened happens failed fails finished completed succeeded went took takes seems seemed looks looked said says caused
   causes broke breaks done yesterday ago already earlier myself herself himself keeps kept`);
@@ -64,7 +64,7 @@ export const conditions = wordSet(`if unless when whenever once after afterwards
 export const interrogatives = wordSet(`who whom whose what which when where why how is are was were am did does has
   should shall would will can could may any anyone anybody anything`);
 
-/** What an order can begin with besides the verb: “do a rollback”, “give it a restart”. */
+/** Words other than the verb that can begin an order: “do a rollback”, “give it a restart”. */
 export const imperativeStarts =
   wordSet(`do make put get give take set go run start kick trigger perform initiate execute
   force turn bring move mark request emergency quick rolling full hard create open code spin add bump throw hit send let`);

@@ -53,7 +53,7 @@ function argsFor(verb: string, { object, before, after }: PreviewedChange): Same
   return verb === "scale" ? { target, replicas: String(numberAt(after, 1, "spec", "replicas")) } : { target };
 }
 
-/** As they are typed after `set image`. */
+/** Formats the images as they are typed after `set image`. */
 function imageArgs(workload: Json): readonly string[] {
   return listContainers(at(workload, "spec", "template", "spec"), "init-first").map(
     (one) => `${textAt(one, "name")}=${textAt(one, "image")}`,

@@ -1,5 +1,6 @@
-// Splits the text of `--set` into keys and values. Source: helm pkg/strvals/parser.go.
-// What Helm drops or misreads in silence, such as an empty key or a key with a space, is an error here.
+// Splits the text of `--set` into keys and values.
+// Source: helm pkg/strvals/parser.go. Input that Helm silently drops or misreads, such as an empty key or a key with a
+// space, is an error here.
 
 import type { ValuePath } from "../../../core/records/helm.ts";
 

@@ -77,7 +77,7 @@ function scalarOf(text: string): Scalar {
   return { value: Number.isSafeInteger(Number(digits)) ? Number(digits) : digits, isInteger: true };
 }
 
-/** Refuses what `helm values` would hide. Among the `stored` values, `env[0].value` may stand beside a secret name. */
+/** Refuses what `helm values` would hide. Among the `stored` values, `env[0].value` may have a secret name as its sibling. */
 export function checkNoCredential(stored: JsonObject, settings: readonly Setting[]): Refusal | null {
   const assignments = settings.flatMap((one) => one.assignments);
   const values = assignedValues(stored, assignments);
@@ -96,7 +96,7 @@ export function checkNoCredential(stored: JsonObject, settings: readonly Setting
   );
 }
 
-/** An item of a list, and a `value`, may be a credential by what stands beside it in another flag or in the release. */
+/** A list item or a `value` may be a credential because of its sibling in another flag or in the release. */
 export function hideUnchecked(text: string): string {
   const pairs = pairsIn(text);
   if ("problem" in pairs) return "[redacted]";

@@ -72,7 +72,10 @@ export async function planUpgrade(found: ChangeableRelease, upgrade: Upgrade): P
   };
 }
 
-/** A rule on the argument `set` holds for --set-string too, and one that allows some values allows no other chart with them. */
+/**
+ * A rule on the argument `set` also applies to --set-string, and a rule that allows some values allows no other chart
+ * with them.
+ */
 function policyCommands(
   { alsoDecidedAs = [] }: Draft,
   { settings, args }: Pick<Upgrade, "settings" | "args">,

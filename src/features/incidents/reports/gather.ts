@@ -95,7 +95,7 @@ function formatDeed(request: Request): string {
   ].join("");
 }
 
-/** Access, silences and the bot's own settings repair nothing, and a drill's request is its fault. */
+/** Access, silences and the bot's own settings repair nothing, and a drill's request is what caused the fault. */
 function changeOf(request: Request, { service, drill }: Incident): Pick<ReportedRequest, "change"> {
   const { plan, execution, state, alreadyDone, id } = request;
   if (state !== "done" || execution === null || alreadyDone !== undefined || id === drill?.request) return {};

@@ -82,7 +82,7 @@ function checkObject(change: ReleaseChange, { method, path }: HelmWrite, name: s
   return isApproved && subresource === undefined ? null : `${method} of ${resource}/${name} was not approved`;
 }
 
-/** Annotations, because Helm copies labels to later revisions. */
+/** Uses annotations, because Helm copies labels to later revisions. */
 function signed(secret: JsonObject, { requestId, requester }: Approved): JsonObject {
   const annotations = { [requestAnnotation]: requestId, [requesterAnnotation]: requester };
   return { ...secret, metadata: { ...mapAt(secret, "metadata"), annotations } };

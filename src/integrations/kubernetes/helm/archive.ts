@@ -1,5 +1,5 @@
 // Lists the files of a chart's archive and of the archives inside it, so that they can be checked before Helm loads them.
-// Helm gets the archive itself, so what Go's archive/tar might read differently is refused.
+// Helm gets the archive itself, so anything that Go's archive/tar might read differently is refused.
 
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
@@ -14,7 +14,7 @@ const maxFiles = 10_000;
 const maxDepth = 10;
 const block = 512;
 
-/** null if it is damaged, unusual or beyond the limits, which hold for all its archives together. */
+/** Returns null if the archive is damaged, unusual or over the limits, which apply to all nested archives together. */
 export async function filesIn(archive: Uint8Array): Promise<readonly ArchivedFile[] | null> {
   const all: ArchivedFile[] = [];
   const waiting = [{ name: "", data: archive, depth: 0 }];

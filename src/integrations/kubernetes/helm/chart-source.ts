@@ -83,7 +83,7 @@ export async function pinnedChart(pin: PinnedChart, { repositories, manifests }:
   return chart === null ? gone(pin) : (checkPinned(pin, chart) ?? chart);
 }
 
-/** A release does not say where its chart came from. A repository that can't be asked may be the right one. */
+/** A release does not record where its chart came from. An unreachable repository may be the right one. */
 async function originOf(chart: ChartVersion, { repositories, manifests }: Sources): Promise<Chart | null | Refusal> {
   const found: Chart[] = [];
   for (const repository of repositories) {

@@ -55,7 +55,7 @@ export function maySwitchOnSubchart(release: JsonObject, assignments: readonly A
   );
 }
 
-/** Those that are switched on. A chart in `charts/` need not be declared. */
+/** Counts only enabled subcharts. A chart in `charts/` need not be declared. */
 export function hasSubcharts(release: JsonObject): boolean {
   return (
     listAt(release, "chart", "metadata", "dependencies").length > 0 ||

@@ -11,7 +11,7 @@ interface WholeNumber {
   readonly value: number;
 }
 
-/** From here on, Go prints a float with an exponent. */
+/** Go prints a float of this size or more with an exponent. */
 const exponentFrom = 1e6;
 /** Well below what Linux allows for the arguments of a program. */
 const maxArguments = 2_000;
@@ -85,7 +85,7 @@ function wholeNumbersIn(value: Json, path: ValuePath): readonly WholeNumber[] {
 }
 
 interface Printed {
-  /** Without their signs. */
+  /** Absolute values. */
   readonly floats: ReadonlySet<number>;
   readonly longIntegers: readonly string[];
 }

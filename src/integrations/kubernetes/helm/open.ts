@@ -29,7 +29,7 @@ import { historyOf, releasesIn, storedRelease } from "./stored.ts";
 
 export interface HelmParts extends Unpacking {
   readonly reader: Api;
-  /** With the role that an approval gives. */
+  /** A client with the role that an approval gives. */
   readonly writer: Api;
   readonly searchPath: string;
 }
@@ -170,7 +170,7 @@ async function callOf(change: ReleaseChange, base: JsonObject, sources: Sources)
   });
 }
 
-/** Of a request that an earlier version of the bot stored. Its keys have no dots, and its values no lists. */
+/** Converts the values of a request that an earlier version of the bot stored. Its keys have no dots, and its values no lists. */
 function leavesOf(set: JsonObject, integers: readonly string[], above: readonly string[] = []): readonly Assignment[] {
   return Object.entries(set).flatMap(([key, value]) => {
     const path = [...above, key];

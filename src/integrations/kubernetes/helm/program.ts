@@ -15,7 +15,7 @@ export function findHelm(searchPath: string): string | null {
 
 export interface HelmCall {
   readonly args: readonly string[];
-  /** Written to its directory. */
+  /** The chart's files, which are written to Helm's directory. */
   readonly chart?: ChartFiles;
   /** Given on standard input, so that they are neither in the process list nor on disk. */
   readonly values?: JsonObject;

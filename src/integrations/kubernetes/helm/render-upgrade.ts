@@ -70,7 +70,7 @@ export async function renderUpgrade(
   return failures[0] ?? mismatches[0] ?? unstable(place, []);
 }
 
-/** Rules and approvers go by the name and the version. */
+/** Rules and approvers rely on the name and the version. */
 function checkLabel({ pin }: Chart, rendered: JsonObject): Refusal | null {
   const { name, version } = chartVersionOf(rendered);
   if (pin === undefined || (pin.name === name && pin.version === version)) return null;

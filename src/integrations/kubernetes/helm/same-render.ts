@@ -31,8 +31,8 @@ function differing(one: JsonObject, other: JsonObject, isSame: (a: string, b: st
 }
 
 /**
- * An installation draws a random password once for the Secret and once more for its checksum. Upgrades look the password
- * up, so the first one corrects the checksum. What a checksum covers is compared by itself.
+ * An installation generates a random password once for the Secret and again for its checksum. Upgrades look the
+ * password up, so the first upgrade corrects the checksum. The content that a checksum covers is compared separately.
  */
 function areChecksums(stored: string, rendered: string): boolean {
   const [old, next] = [stored, rendered].map((line) => checksumLine.exec(line)?.[1]);

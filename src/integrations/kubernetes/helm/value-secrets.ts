@@ -5,7 +5,7 @@ import { maskFields } from "../../../core/secrets/secret-fields.ts";
 import { isPlainName, isSecretName } from "../../../core/secrets/secret-names.ts";
 import { namesSecret } from "../../../kubernetes/helm-values.ts";
 
-/** Everything below such a name may be a secret. Below `auth` or `tlsSecretPerHost` most is not. */
+/** Everything below such a name may be a secret. Most values below `auth` or `tlsSecretPerHost` are not. */
 const holdsSecrets = /(?:secret|password|credential|cred|token|key)s?_?(?:env|data|vars)?$/i;
 
 /**
@@ -26,13 +26,13 @@ export function secretsAmong(values: JsonObject, defaults: JsonObject): readonly
 
 interface Leaf {
   readonly text: string;
-  /** The kind of name that it stands under. */
+  /** The kind of name under which the value is stored. */
   readonly under: "secret" | "reference" | "other";
 }
 
 function leavesOf(value: Json, under: Leaf["under"]): readonly Leaf[] {
   if (typeof value === "string") return [{ text: value, under }];
-  // An argument is named by the one before it, and a variable by the key beside it.
+  // An argument is named by the argument before it, and a variable by its sibling key.
   if (!isJsonObject(value))
     return listAt(value).flatMap((item) => leavesOf(item, typeof item === "string" ? "secret" : under));
   return Object.entries(value).flatMap(([key, item]) => {

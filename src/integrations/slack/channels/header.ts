@@ -30,7 +30,7 @@ export async function pin(calls: Calls, channel: string, timestamp: string): Pro
   return null;
 }
 
-/** Leaves out an address that is no web page or holds a secret: redacted, it would lead nowhere. */
+/** Leaves out an address that is not a web page, or that holds a secret, because the redacted link would be broken. */
 export async function bookmark(calls: Calls, channelId: string, bookmarks: readonly Bookmark[]): Promise<null> {
   if (bookmarks.length === 0) return null;
   calls.checkPause("bookmarks.add");

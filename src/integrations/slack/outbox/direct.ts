@@ -6,7 +6,7 @@ import { sayArguments } from "../post.ts";
 import { fit, messageBudget } from "../render/fit.ts";
 import { sanitizeMessage } from "../sanitize.ts";
 
-/** Posts once; throws Slack's errors. Asked again after a lost answer it may post twice. Attachments are not sent. */
+/** Posts once, and throws Slack's errors. A retry after a lost answer may post twice. Attachments are not sent. */
 export async function postDirectly(
   { clients, settings }: SlackSession,
   channelId: string,

@@ -20,7 +20,7 @@ export class InFlight {
     return [...this.#resting.keys()];
   }
 
-  /** Returns the due messages that may start. `stands` says whether a key's message is already in Slack. */
+  /** Returns the due messages that may start. `stands` returns whether a key's message is already in Slack. */
   free(
     rows: readonly OutboxRow[],
     now: number,

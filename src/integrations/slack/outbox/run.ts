@@ -12,7 +12,7 @@ export interface Outbox {
   forget(): void;
   /** Count of waiting rows and the age of the oldest in ms; for `status` of the bot, metrics and doctor. */
   backlog(): Promise<{ readonly count: number; readonly oldestMs: number }>;
-  /** Sends nothing more after what is under way; waits for that some seconds. Safe to call twice. */
+  /** Stops sending, and waits a few seconds for calls in progress. Safe to call twice. */
   stop(): Promise<void>;
 }
 

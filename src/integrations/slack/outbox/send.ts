@@ -29,7 +29,7 @@ interface Sent extends SentMessage {
 
 interface History {
   readonly threadTs: string | null;
-  /** Where an updatable message stands; null if it is not known to be posted. */
+  /** Where an updatable message was posted. null if it is not known to be posted. */
   readonly before: SentMessage | null;
   readonly mayHaveArrived: boolean;
 }

@@ -116,7 +116,7 @@ export function makeSender(
     }
   }
 
-  /** Also if the work fails, it may have changed rows in the store. */
+  /** Even if the work fails, it may have changed rows in the store. */
   function changing(work: Promise<void>): Promise<void> {
     return work.finally(() => waiting.forget());
   }
@@ -132,7 +132,7 @@ export function makeSender(
     const now = clock.now();
     const isUnknown = failure.kind === "unknown";
     if (isUnknown) uncertain.add(nameOf(row));
-    // What comes after it in the channel waits too: order is kept, unless it is this message alone that does not go.
+    // Later messages in the channel wait too, to keep their order, unless only this message is failing.
     const until = now + (isAboutAll(failure) ? next.inMs : Math.min(next.inMs, maxHoldMs));
     pace.hold(key, until);
     traffic.rest(row.to.channelId, until);

@@ -7,9 +7,9 @@ const pageSize = 200;
 /** A larger backlog stays in the store, and each round reads the first rows of each channel. */
 const maxRows = 1_000;
 const maxFileChars = 8_000_000;
-/** As many as are gathered into one message, and some more. */
+/** The number of rows that are merged into one message, and a few more. */
 const rowsOfChannel = 40;
-/** Finds what nobody told of, such as the rows of a commit whose answer was lost. */
+/** A full read finds rows that nobody announced, such as those of a commit whose answer was lost. */
 const readAllMs = 5_000;
 
 export class WaitingRows {

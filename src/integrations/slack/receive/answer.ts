@@ -37,7 +37,7 @@ export async function answer(talk: SlackContext, reply: Reply, origin: Origin, t
       user: origin.account.userId,
       channel: origin.channelId,
       why: failureText(failureOf(error)),
-      // A fault of ours needs its stack; Slack's own answers are told by their code.
+      // The bot's own faults need their stack. Slack's errors are identified by their code.
       error: failureOf(error).kind === "unknown" && error instanceof Error ? error : undefined,
     });
   }

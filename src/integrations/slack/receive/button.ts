@@ -83,7 +83,7 @@ async function showRefusalOf(talk: SlackContext, refusal: Refusal, origin: Origi
 
 const tooLate = refuse("busy", "The form could not be opened in time.", "No vote was cast. Press the button again.");
 
-/** On the Home tab there is no conversation to answer in: a modal shows the answer. */
+/** The Home tab has no conversation to answer in, so a modal shows the answer. */
 async function answerOnHome(talk: SlackContext, reply: Reply, origin: Origin, press: ButtonPress): Promise<void> {
   if (reply.kind === "refusal") return showRefusalOf(talk, reply.refusal, origin, press);
   if (reply.kind === "message" && press.trigger.triggerId !== "") {

@@ -36,7 +36,7 @@ export function isOurs(body: Json, home: SlackWorkspace): boolean {
 /** These verbs take free text. A mention, a code block or a file in it is neither a command nor a manifest. */
 const prose = /^(?:note|follow-?up|incident(?!\s+report\s+save))\s/i;
 
-/** What people send: plain, with a file, with “Also send to channel”, and with `/me`. */
+/** The subtypes that people send: plain, with a file, with “Also send to channel”, and with `/me`. */
 const typedSubtypes = ["", "file_share", "thread_broadcast", "me_message"];
 
 /** Only what a member of this workspace typed just now: no bots, no edits, no joins, no other subtype. */

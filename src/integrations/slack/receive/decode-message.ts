@@ -54,7 +54,7 @@ function unfenced(text: string): string {
   return fenced ?? text;
 }
 
-/** What stands before the first fence, and what stands between it and the last one. */
+/** Returns the text before the first fence, and the text between it and the last one. */
 function splitFence(text: string): { readonly before: string; readonly fenced: string | null } {
   const start = text.indexOf("```");
   if (start < 0) return { before: text, fenced: null };
@@ -75,7 +75,7 @@ export function outsideFence(text: string): string {
 export const isCommandText = (line: string): boolean =>
   line !== "" && !/[\r\n]/.test(line) && !/^(?:[[{]|---|["']?[\w./-]+["']?:(?:\s|$))/.test(line);
 
-/** Whether a code block holds some words of the command, which goes on before or after it. */
+/** Whether a code block holds some words of a command that continues before or after it. */
 export function hasWordsInFence(text: string): boolean {
   const { before, fenced } = splitFence(text);
   const isAlone = before.trim() === "" && text.trimEnd().endsWith("```");

@@ -45,7 +45,7 @@ export function formInput(memo: FormMemo, values: Values): FormInput {
   return file === null ? { kind: "text", text, document } : { kind: "file", text, file };
 }
 
-/** Of a form with `byParams`. What was typed beside a picker goes before what was picked. */
+/** For a form with `byParams`. Text that was typed next to a picker takes precedence over the picked value. */
 export function formValues(memo: FormMemo, values: Values): FormValues {
   const textOf = (name: string): string => values.get(name)?.text ?? "";
   return Object.fromEntries(memo.fields.map(([name]) => [name, textOf(blockIds.typedOf(name)).trim() || textOf(name)]));
@@ -77,7 +77,7 @@ function quoted(text: string): string {
   return escapedText(mark === undefined ? `"${text.replaceAll(/["“”„‟«»″]/g, "'")}"` : `${mark}${text}${mark}`);
 }
 
-/** Of prose, such as a reason: a command is one line. */
+/** Joins prose, such as a reason, into one line, because a command is one line. */
 const asLine = (text: string): string => text.trim().replaceAll(/\s+/g, " ");
 
 const changed: readonly (readonly [RegExp, string])[] = [

@@ -14,7 +14,7 @@ import type { Incoming } from "./incoming.ts";
 /** Slack waits three seconds. The lists of names give up after two, and then still bring what they have. */
 const suggestMs = 2_300;
 
-/** What was typed is always the last option, so a value that no list has, or a slow list, stops nobody. */
+/** The typed text is always the last option, so an unlisted value or a slow list blocks nobody. */
 export async function handleSuggestion(
   talk: SlackContext,
   { userId, metadata, field, query }: Extract<Incoming, { kind: "suggestion" }>,

@@ -12,7 +12,7 @@ export interface FileRef {
   readonly authorUserId: string;
 }
 
-/** The message that a shortcut was used on, or that a command stood in. */
+/** The message that a shortcut was used on, or that contained a command. */
 export interface SourceMessage {
   readonly authorUserId: string;
   /** The text as typed, from Slack's rich text where possible, without entities and code fences. */
@@ -53,7 +53,7 @@ export type Incoming =
       readonly source: SourceMessage;
       readonly trigger: Trigger;
     }
-  /** A message shortcut that stands for the command `text`. */
+  /** A message shortcut that runs the command `text`. */
   | {
       readonly kind: "about-message";
       readonly origin: Origin;
@@ -68,7 +68,7 @@ export type Incoming =
       readonly action: string;
       readonly value: string;
       readonly card: CardOrigin;
-      /** Of a button in a modal. */
+      /** Set for a button in a modal. */
       readonly view?: { readonly id: string; readonly hash: string; readonly metadata: string };
       readonly trigger: Trigger;
     }
@@ -80,7 +80,7 @@ export type Incoming =
       readonly callbackId: string;
       readonly metadata: string;
       readonly values: Values;
-      /** As Slack has it, with the person's input. */
+      /** The view as Slack has it, with the person's input. */
       readonly view: Json;
       readonly trigger: Trigger;
     }
@@ -109,7 +109,7 @@ export type Incoming =
       readonly how: "edited" | "deleted";
       /** The bot's user id, by whichever of its ids Slack names it. */
       readonly byUserId: string | null;
-      /** In seconds, by Slack's clock; 0 if it does not say. */
+      /** In seconds, by Slack's clock. 0 if Slack sent no time. */
       readonly at: number;
       readonly text: string;
       readonly deliveryKey: string;

@@ -5,7 +5,7 @@ import { within } from "../../../core/async/within.ts";
 import { type Message, message } from "../../../core/messages/message.ts";
 import type { Clock } from "../../../core/ports/clock.ts";
 
-/** With its way to Slack, the line is there within a second of the command. */
+/** Including the trip to Slack, the line appears within a second of the command. */
 const quietMs = 700;
 /** The minimum wait before a source is called slow, even if it was asked late. */
 const minMs = 200;

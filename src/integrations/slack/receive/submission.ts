@@ -73,7 +73,7 @@ async function submit(talk: SlackContext, incoming: Submission, ack: Ack): Promi
   const isElsewhere = late.kind === "message" && !fitsInForm(late, begun);
   const answered = isElsewhere ? null : viewFor(late, titleOf(incoming), next);
   const view = errors === null ? answered : withErrors(incoming.view, errors);
-  // What the form can't show is said as other answers are, also where it was closed meanwhile.
+  // An answer that the form can't show is sent like any other, even if the form was closed meanwhile.
   if (view === null) await Promise.all([sayElsewhere(late), finish(answerView("Taken", taken))]);
   else if (!(await finish(view))) await sayElsewhere(late);
 }

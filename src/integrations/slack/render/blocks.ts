@@ -17,7 +17,7 @@ type Rendered<Block = ChildBlock> =
   | { readonly kind: "flow"; readonly elements: readonly RichTextBlockElement[] }
   | { readonly kind: "blocks"; readonly blocks: readonly Block[] };
 
-/** What the parts of one message share. */
+/** The layout state that the parts of one message share. */
 interface Layout {
   readonly place: BlockContainer;
   /** Counts the parts, for action ids. */

@@ -7,7 +7,7 @@ import { sizeOf } from "./size.ts";
 
 export type Checked = "message" | "view";
 
-/** What is over a limit, in words; empty when nothing is. */
+/** Describes each limit that is exceeded. Empty if none is. */
 export function checkBlocks(blocks: readonly KnownBlock[], where: Checked): readonly string[] {
   const wrong: string[] = [];
   const max = where === "message" ? limits.blocksPerMessage : limits.blocksPerView;

@@ -34,7 +34,7 @@ export function inParts(text: string): { readonly parts: readonly string[]; read
   return { parts, rest: text.length - from };
 }
 
-/** As `inParts`, but what is left out is the beginning. */
+/** Like `inParts`, but leaves out the beginning. */
 function lastParts(text: string): ReturnType<typeof inParts> {
   let from = Math.max(0, text.length - maxParts * partChars);
   for (;;) {
@@ -49,7 +49,7 @@ function lastParts(text: string): ReturnType<typeof inParts> {
 
 function endOfPart(text: string, from: number): number {
   let chars = partChars;
-  // What is escaped takes more room than it has characters.
+  // Escaped text is longer than the original.
   while (chars > 1 && !fitsWhole(text.slice(from, from + chars))) chars = Math.floor(chars / 2);
   if (from + chars >= text.length) return text.length;
   const lineEnd = text.lastIndexOf("\n", from + chars - 1);

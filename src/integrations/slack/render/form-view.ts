@@ -124,7 +124,7 @@ function choiceElement(field: FormField, form: Form): InputBlock["element"] {
   };
 }
 
-/** Until Slack has been seen to load options, a text field stands beside the select. */
+/** Until Slack has been seen to load options, a text field is shown next to the select. */
 function searchBlocks(field: FormField, selects: Selects): KnownBlock[] {
   const { name, initial, options: [option = { value: initial, label: initial }] = [] } = field;
   if (selects === "refused" || initial.length > maxSuggestedValue) return [input(field, textElement(initial))];

@@ -10,7 +10,7 @@ export function countRows(parts: readonly Part[]): number {
   return parts.reduce((sum, part) => sum + (part.kind === "list" ? part.rows.length : 0), 0);
 }
 
-/** The first so many rows of all lists together: what stands first in a message matters most. */
+/** Keeps this many rows from the start of all lists together, because the top of a message matters most. */
 export function withRows(parts: readonly Part[], maxRows: number): readonly Piece[] {
   let left = maxRows;
   return parts.flatMap((part): readonly Piece[] => {

@@ -15,11 +15,11 @@ export interface VoteMemo {
   readonly token: string;
   readonly channelId: string;
   readonly threadTs: string | null;
-  /** Of a form in pages: which one is shown, from 0. */
+  /** For a form in pages: the page that is shown, counted from 0. */
   readonly page?: number;
   /** The message that it was opened from, to render it again. */
   readonly cardTs?: string;
-  /** Of a form that was opened from App Home or a private answer: the value of that button. */
+  /** For a form that was opened from App Home or a private answer: the value of that button. */
   readonly privateValue?: string;
 }
 

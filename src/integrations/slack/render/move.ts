@@ -99,7 +99,7 @@ function beginning(part: Piece, lines: readonly string[]): { readonly part: Piec
     : { part: { kind: "code", text: some.join("\n") }, lines: some.length };
 }
 
-/** A part as lines of plain text: what stands in the file. */
+/** Formats a part as lines of plain text, for the file. */
 export function partText(part: Part): string {
   switch (part.kind) {
     case "heading":

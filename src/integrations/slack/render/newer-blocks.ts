@@ -9,7 +9,7 @@ import { visibleLine } from "./visible.ts";
 
 export type ChildBlock = ContainerBlock["child_blocks"][number];
 
-/** More children than one container takes go on in the next. A title that is too long stands whole inside. */
+/** Children that don't fit one container continue in the next. A title that is too long is repeated in full inside. */
 export function containerBlocks(title: string, children: readonly ChildBlock[]): ContainerBlock[] {
   if (children.length === 0) return [];
   const line = visibleLine(title).trim() || "Details";
@@ -79,7 +79,7 @@ export function dataTableBlock(table: Table, caption: string): DataTableBlock {
 
 const secondsIn: Readonly<Record<string, number>> = { s: 1, m: 60, h: 3_600, d: 86_400 };
 
-/** Of a number, a percentage, or an age such as `2d3h`; else null. */
+/** Parses a number, a percentage, or an age such as `2d3h`. Returns null for anything else. */
 function amountOf(text: string): number | null {
   if (/^-?\d{1,15}(?:\.\d+)?%?$/.test(text)) return Number.parseFloat(text);
   if (!/^(?:\d{1,9}[smhd] ?){1,4}$/.test(text)) return null;

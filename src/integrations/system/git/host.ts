@@ -1,4 +1,4 @@
-// What each Git host implements for one repository. `repository.ts` builds the port from it.
+// The interface that each Git host implements for one repository. `repository.ts` builds the port from it.
 
 import type {
   CommitInfo,
@@ -26,7 +26,7 @@ export const isObjectId = (text: string): boolean => /^([0-9a-f]{40}|[0-9a-f]{64
 /** The part of git-check-ref-format that keeps a name from meaning another path of the API, or another revision. */
 export const isBranchName = (name: string): boolean => !/(^|\/)(\.|\/|$)|\.\.|@\{|[\s~^:?*[\\]/.test(name);
 
-/** Its files were found as `before` in `parent`. */
+/** A commit whose files were checked to match `before` in `parent`. */
 export interface CheckedCommit extends Omit<NewCommit, "files"> {
   readonly files: readonly (TreeEntry & { readonly base64: string })[];
 }
@@ -35,7 +35,7 @@ export type Block = Pick<PullRequest, "blockedBy" | "says">;
 
 export interface HostedPullRequest extends Omit<PullRequest, keyof Block> {
   readonly createdAtMs: number;
-  /** Asks what keeps it from being merged. */
+  /** Asks the host what blocks the merge. */
   block(): Promise<Block>;
 }
 
@@ -44,7 +44,7 @@ export interface Host {
   readonly calls: Calls;
   /** The address of the host's pages. */
   readonly web: string;
-  /** Between the repository's page and a commit's id. */
+  /** The URL part between the repository's page and a commit's id. */
   readonly commitPath: string;
   /** Whether the credential may write there. */
   checkWritable(): Promise<Refusal | null>;
@@ -62,7 +62,7 @@ export interface Host {
   commit(commit: CheckedCommit): Promise<HostAnswer<CommitInfo>>;
   deleteBranch(branch: string): Promise<HostAnswer<unknown>>;
   openPullRequest(pullRequest: NewPullRequest): Promise<HostAnswer<HostedPullRequest>>;
-  /** Its number. */
+  /** Returns the pull request's number. */
   findPullRequest(branch: string): Promise<number | null>;
   pullRequest(number: number): Promise<HostedPullRequest>;
   merge(pullRequest: HostedPullRequest): Promise<HostAnswer<string>>;
